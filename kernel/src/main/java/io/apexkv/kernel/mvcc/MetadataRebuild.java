@@ -18,33 +18,43 @@ public final class MetadataRebuild {
 
   private static final long GRACE_MILLIS = 10_000;
 
+  private final Engine engine;
   private final ApplyContext context;
   private final KeyspaceMetadata metadata;
   private final int partBytes;
   private final ChangeId change = new ChangeId();
 
-  /** By keyspace: the highest revision of any item. */
+  /** By keyspace: the highest revision of a head, or of an item in the memtable. */
   private final LongLongMap revisions = new LongLongMap(0);
 
   /**
    * @param maxValueBytes the node's limit, at which every keyspace splits its values
    */
   public MetadataRebuild(Engine engine, Knobs knobs, int maxValueBytes) {
+    this.engine = engine;
     context = new ApplyContext(engine, knobs);
     metadata = new KeyspaceMetadata(engine);
     partBytes = Math.max(1, maxValueBytes);
   }
 
-  /** Must see every item of the group. */
+  /**
+   * Must see every item of the group. Changes and values in SSTables are ignored: they have no
+   * version, so a recovered table may have them from writes that the log will replay.
+   */
   public void add(ValueRef item) {
     int area = MvccItems.area(item);
-    if (area >= MvccKey.HEADS && area <= MvccKey.VALUES) {
+    if (area == MvccKey.HEADS
+        || ((area == MvccKey.CHANGES || area == MvccKey.VALUES) && isInMemtable(item))) {
       change.read(
           item.buffer(),
           area == MvccKey.HEADS ? item.offset() : item.keyOffset() + MvccKey.REST_AT);
       int keyspace = item.buffer().getInt(item.keyOffset() + MvccKey.KEYSPACE_AT);
       revisions.put(keyspace, Math.max(revisions.get(keyspace), change.revision));
     }
+  }
+
+  private boolean isInMemtable(ValueRef item) {
+    return !engine.mayWait(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
   }
 
   /**

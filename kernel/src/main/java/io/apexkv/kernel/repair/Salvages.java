@@ -201,6 +201,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
     GroupView view = group.raft().view();
     Salvage all = new Salvage(view.replica(), List.of(KeySpan.ALL));
     long index = view.firstHole() != 0 ? view.firstHole() : view.lastIndex() + 1;
+    boolean losesLogTail = view.firstHole() != 0 || view.isInDoubt(); // refounding clears both
     group.raft().recovery().logTime(header.logTimeMillis());
     String refusal =
         group
@@ -216,7 +217,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
     if (refusal == null) {
       group.raft().stateLoss().endBySalvage(replayIndex(group, header), index);
       SnapshotRecovery recovery =
-          new SnapshotRecovery(group.state(), index, keepsOlderValues, maxValueBytes);
+          new SnapshotRecovery(group.state(), index, losesLogTail, keepsOlderValues, maxValueBytes);
       recoveries.put(group.number(), recovery);
       snapshots.salvage(group.number(), replayIndex(group, header), index, recovery);
       track(group, index, all).hasGivenUp = true;
@@ -351,9 +352,7 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
       entry.service.raft().stateLoss().setSalvageIndex(entry.index);
       entry.service.dismissClients(nowNanos);
     }
-    for (KeySpan span : entry.salvage.spans()) {
-      entry.service.state().engine().giveUp(span, entry.index, SnapshotRecovery::isLockOrLease);
-    }
+    entry.salvage.spans().forEach(span -> entry.service.state().engine().giveUp(span, entry.index));
   }
 
   private static boolean isOver(Pending entry) {

@@ -14,6 +14,9 @@ public final class SnapshotRecovery implements SalvagePolicy {
   /** The index of the SALVAGE entry that completes the recovery. */
   final long entryIndex;
 
+  /** Whether the log may lack acknowledged entries at its end. */
+  final boolean losesLogTail;
+
   final int maxValueBytes;
 
   private final EntryMachine machine;
@@ -21,17 +24,23 @@ public final class SnapshotRecovery implements SalvagePolicy {
   private long keptKeys = SalvageCounts.RUNNING;
   private long removedKeys;
   private long unreadItems;
+  private long droppedTables;
 
   public SnapshotRecovery(
-      EntryMachine machine, long entryIndex, boolean keepsOlderValues, int maxValueBytes) {
+      EntryMachine machine,
+      long entryIndex,
+      boolean losesLogTail,
+      boolean keepsOlderValues,
+      int maxValueBytes) {
     this.machine = machine;
     this.entryIndex = entryIndex;
+    this.losesLogTail = losesLogTail;
     this.keepsOlderValues = keepsOlderValues;
     this.maxValueBytes = maxValueBytes;
   }
 
   /** etcd's locks are leased keys, which an unlock deletes while their lease continues. */
-  public static boolean isLockOrLease(ValueRef item) {
+  static boolean isLockOrLease(ValueRef item) {
     return item.isRenewable() || MvccItems.belongsToLease(item);
   }
 
@@ -51,6 +60,11 @@ public final class SnapshotRecovery implements SalvagePolicy {
   }
 
   @Override
+  public void droppedTable() {
+    droppedTables++;
+  }
+
+  @Override
   public void removed(ValueRef item) {
     removedKeys += MvccItems.isClientKey(item) ? 1 : 0;
   }
@@ -66,6 +80,6 @@ public final class SnapshotRecovery implements SalvagePolicy {
   }
 
   public SalvageCounts counts() {
-    return new SalvageCounts(keptKeys, removedKeys, unreadItems);
+    return new SalvageCounts(keptKeys, removedKeys, unreadItems, droppedTables);
   }
 }

@@ -20,9 +20,6 @@ import java.util.BitSet;
  * <p>The scan before the replay deletes older values if the operator asks for that, so no entry
  * builds on them. The scan after the replay deletes each lock and leased key whose end may be in
  * the unreadable data. They must stay until then, because they guard replayed writes.
- *
- * <p>The result depends only on the files, so a salvage that is repeated after a crash removes the
- * same keys.
  */
 final class StaleValuePurge {
 
@@ -72,7 +69,7 @@ final class StaleValuePurge {
     if (recovery.keepsOlderValues()) { // else a dropped keyspace must not return
       keyspaces.finish(loss.losesLaterWrites());
     }
-    phase = loss.losesLaterWrites() || hasLockOrLease ? Phase.REPLAY : Phase.DONE;
+    phase = losesLaterWrites() || hasLockOrLease ? Phase.REPLAY : Phase.DONE;
     return true;
   }
 
@@ -112,9 +109,13 @@ final class StaleValuePurge {
         && engine.mayWait(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
   }
 
+  private boolean losesLaterWrites() {
+    return loss.losesLaterWrites() || recovery.losesLogTail;
+  }
+
   private boolean mayHaveEnded(ValueRef item) {
     return SnapshotRecovery.isLockOrLease(item)
-        && (loss.losesLaterWrites() || mayBeOutdated(item) || lacksLeaseName(item));
+        && (losesLaterWrites() || mayBeOutdated(item) || lacksLeaseName(item));
   }
 
   /** Only clients' keys are tested: the SALVAGE entry matches the other items to them. */

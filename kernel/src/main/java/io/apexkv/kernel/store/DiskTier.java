@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The on-disk part of an {@link Engine}, which the LSM tree implements. It is internal to the
@@ -87,7 +86,7 @@ public interface DiskTier {
 
   List<DamagedRange> damagedRanges();
 
-  void giveUp(KeySpan span, long index, Predicate<ValueRef> mustNotReturn);
+  void giveUp(KeySpan span, long index);
 
   void giveUpAll(long index, SalvagePolicy policy);
 

@@ -4,7 +4,6 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The key-value store of one Raft group, in memory and on disk. Log entries change it through
@@ -198,12 +197,11 @@ public interface Engine extends Keys, Snapshottable {
    * It is asynchronous and idempotent, and does not change {@link #size} or {@link #bytes}.
    *
    * @param index the SALVAGE entry, until which this holds
-   * @param mustNotReturn the older values to delete even if no Bloom filter shows a lost write
    */
-  default void giveUp(KeySpan span, long index, Predicate<ValueRef> mustNotReturn) {
+  default void giveUp(KeySpan span, long index) {
     DiskTier tables = diskTier();
     if (tables != null) {
-      tables.giveUp(span, index, mustNotReturn);
+      tables.giveUp(span, index);
     }
   }
 

@@ -10,7 +10,7 @@ public interface SalvagePolicy {
    *
    * @param mayBeShadowed matches each SSTable item that a lost item may have replaced or deleted
    * @param losesLaterWrites whether the replay may miss writes, because entries or sessions are
-   *     lost
+   *     lost, or tables are newer than the snapshot
    * @param replayVersion the log replays the writes after this version
    */
   record Loss(
@@ -30,6 +30,9 @@ public interface SalvagePolicy {
 
   /** Reports the deletion of a readable item. */
   void removed(ValueRef item);
+
+  /** Reports the deletion of a corrupt or unfinished SSTable that the manifest does not list. */
+  void droppedTable();
 
   /** Called when the readable items are loaded, before the log is replayed. */
   void loaded(Loss loss);

@@ -9,10 +9,12 @@ import java.nio.ByteBuffer;
  * @param keptKeys the keys of the partition afterwards, or {@link #RUNNING}
  * @param removedKeys the readable keys that the salvage has deleted
  * @param unreadableRecords the snapshot's lost items: values, tombstones and metadata
+ * @param droppedTables the corrupt or unfinished SSTables that were deleted with uncounted keys
  */
-public record SalvageCounts(long keptKeys, long removedKeys, long unreadableRecords) {
+public record SalvageCounts(
+    long keptKeys, long removedKeys, long unreadableRecords, long droppedTables) {
 
-  public static final int BYTES = 3 * Long.BYTES;
+  public static final int BYTES = 4 * Long.BYTES;
 
   /** In place of the kept keys, until the salvage is complete. */
   public static final long RUNNING = -1;
@@ -23,6 +25,7 @@ public record SalvageCounts(long keptKeys, long removedKeys, long unreadableReco
 
   public void encode(ByteBuffer buffer, int at) {
     buffer.putLong(at, keptKeys).putLong(at + 8, removedKeys).putLong(at + 16, unreadableRecords);
+    buffer.putLong(at + 24, droppedTables);
   }
 
   /** Reads the counts from the payload of GROUP; null if it has none. */
@@ -32,6 +35,10 @@ public record SalvageCounts(long keptKeys, long removedKeys, long unreadableReco
       return null;
     }
     int at = payload + report.bytes();
-    return new SalvageCounts(buffer.getLong(at), buffer.getLong(at + 8), buffer.getLong(at + 16));
+    return new SalvageCounts(
+        buffer.getLong(at),
+        buffer.getLong(at + 8),
+        buffer.getLong(at + 16),
+        buffer.getLong(at + 24));
   }
 }

@@ -98,6 +98,12 @@ final class SnapshotSalvageTest {
     }
   }
 
+  /** Also waits for the last table of the flush. */
+  private void flushAll() {
+    flush();
+    cluster.run(1_000);
+  }
+
   /** Saves a snapshot without parity or an older one, and zeroes a block of it. */
   private void corrupt(int node, ToIntFunction<String> offset) {
     MiniServer server = cluster.server(node);
@@ -372,12 +378,17 @@ final class SnapshotSalvageTest {
 
   /** Leaves the disks as they are, plus the tables of a flush. The servers must restart next. */
   private void flushWithoutSnapshot(List<Map<FileId, byte[]>> intact) {
+    flushWithoutSnapshot(intact, () -> {});
+  }
+
+  private void flushWithoutSnapshot(List<Map<FileId, byte[]>> intact, Runnable unloggedWrites) {
     cluster.run(50);
     List<Map<FileId, byte[]>> before = copyOfDisks();
     for (MiniServer server : cluster.servers) {
       intact.get(server.node - 1).forEach(server.files::putIfAbsent);
     }
-    flush();
+    unloggedWrites.run();
+    flushAll();
     for (MiniServer server : cluster.servers) {
       server.files.keySet().removeIf(file -> file.kind() != FileId.Kind.TABLE);
       server.files.putAll(before.get(server.node - 1));
@@ -396,7 +407,7 @@ final class SnapshotSalvageTest {
     List<SsTable> tables = manifest.runs().tables();
     assertEquals(hasIndirectIndex, tables.stream().anyMatch(SsTable::hasIndirectIndex));
     for (SsTable table : tables) {
-      TableParser parser = new TableParser(ValueRef::changed);
+      TableParser parser = new TableParser(_ -> {});
       ByteBuffer file = ByteBuffer.wrap(Objects.requireNonNull(server.files.get(table.file())));
       for (int at = BLOCK; !parser.isComplete(); at += Sectors.SECTOR_BYTES) {
         parser.add(file, at, Sectors.PAYLOAD_BYTES);
@@ -433,15 +444,166 @@ final class SnapshotSalvageTest {
     cluster.restartAll();
     history.connect(leader());
     history.write(MiniHistory.put("replayed", "logged", 0));
-    for (FileId file : List.of(SnapshotFiles.file(1, 0), SnapshotFiles.file(1, 1))) {
-      server.files.compute(file, (_, _) -> outdated.get(file));
-    }
+    restoreSnapshots(outdated);
     refoundKeepingOlderValues();
     assertEquals(
         List.of(), lostKeys().stream().filter(key -> key.matches("(early|key).*")).toList());
     history.connect(leader());
     assertEquals(
         List.of("flushed", "logged"), history.all(0).stream().map(MiniHistory.Row::value).toList());
+  }
+
+  private Map<FileId, byte[]> saveAndCopy() {
+    LostStateTest.save(cluster, cluster.server(1), 1);
+    return cluster.server(1).copyOfFiles();
+  }
+
+  private void restoreSnapshots(Map<FileId, byte[]> copy) {
+    for (FileId file : List.of(SnapshotFiles.file(1, 0), SnapshotFiles.file(1, 1))) {
+      cluster.server(1).files.compute(file, (_, _) -> copy.get(file));
+    }
+  }
+
+  private void truncateLog() {
+    for (int i = 0; i < 140; i++) {
+      fill("hot", 1);
+    }
+    LostStateTest.save(cluster, cluster.server(1), 1);
+    cluster.restartAll();
+    leader();
+  }
+
+  private void assertKeeps(String pattern) {
+    assertEquals(List.of(), lostKeys().stream().filter(key -> key.matches(pattern)).toList());
+  }
+
+  /** Like an update by Kubernetes. Returns the new revision. */
+  private static long update(MiniHistory history, String key, long revision, String value) {
+    String isUnchanged =
+        MiniHistory.clause(
+            RevisionClause.HAS_REVISION, RevisionClause.EQUAL, revision, 0, 0, key, "", "");
+    return history.write(MiniHistory.when(isUnchanged, MiniHistory.put(key, value, 0), ""));
+  }
+
+  @Test
+  void anOutdatedSnapshotKeepsATableWithWritesThatTheLogReplays() {
+    start(1, true);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    flush();
+    Map<FileId, byte[]> outdated = saveAndCopy();
+    fill("key", 30);
+    long revision = update(history, "pod", 0, "older");
+    truncateLog();
+    history.connect(leader());
+    update(history, "pod", revision, "newer");
+    fill("key", 5);
+    lock("ended-lock");
+    grant("ended-lease", "ended-member");
+    flushWithoutSnapshot(copyOfDisks());
+    restoreSnapshots(outdated);
+    refoundKeepingOlderValues();
+    assertKeeps("key.*");
+    assertNothingRevived();
+    history.connect(leader());
+    assertEquals(List.of("newer"), history.all(0).stream().map(MiniHistory.Row::value).toList());
+  }
+
+  /** The log still reaches back to the older snapshot. */
+  @Test
+  void aSnapshotWhoseTablesWereCompactedKeepsTheirKeys() {
+    start(1, true);
+    fill("key", KEYS);
+    flush();
+    Map<FileId, byte[]> older = saveAndCopy();
+    FileId next = cluster.server(1).kernel.snapshots().files().next(1);
+    Map<FileId, byte[]> files = cluster.server(1).files;
+    List<FileId> tables = tablesWith("key50@");
+    for (int flushes = 0; tables.stream().anyMatch(files::containsKey); flushes++) {
+      assertTrue(flushes < 30, "a compaction replaces the tables");
+      fill("key", 10);
+      flush();
+      saveAndCopy();
+    }
+    files.keySet().removeIf(file -> file.kind() != FileId.Kind.TABLE);
+    older.keySet().removeIf(file -> file.kind() == FileId.Kind.TABLE);
+    files.putAll(older);
+    byte[] unreadable = new byte[2 * BLOCK];
+    Arrays.fill(unreadable, (byte) 1);
+    files.put(next, unreadable);
+    refoundKeepingOlderValues();
+    assertKeeps("key.*");
+  }
+
+  private List<FileId> tablesWith(String text) {
+    return cluster.server(1).files.entrySet().stream()
+        .filter(file -> new String(file.getValue(), ISO_8859_1).contains(text))
+        .map(Map.Entry::getKey)
+        .filter(file -> file.kind() == FileId.Kind.TABLE)
+        .toList();
+  }
+
+  @Test
+  void anOutdatedMemtableShadowsNoLaterTable() {
+    start(1, true);
+    fill("key", 2);
+    flushAll();
+    run("DEL key0; PUT key1 older");
+    fill("untouched", 1);
+    Map<FileId, byte[]> outdated = saveAndCopy();
+    fill("key", 2);
+    flushAll();
+    truncateLog();
+    restoreSnapshots(outdated);
+    assertEquals(0, refoundKeepingOlderValues().droppedTables());
+    assertKeeps("(key|untouched).*");
+  }
+
+  @Test
+  void aCorruptUnlistedTableIsReportedAndReplacesNoKey() {
+    start(1, true);
+    flushAll();
+    run("PUT a older");
+    Map<FileId, byte[]> outdated = saveAndCopy();
+    run("PUT a <newer>");
+    flushAll();
+    truncateLog();
+    restoreSnapshots(outdated);
+    Objects.requireNonNull(cluster.server(1).files.get(tablesWith("<newer>").getFirst()))[
+            2 * BLOCK] ^=
+        1;
+    assertEquals(1, refoundKeepingOlderValues().droppedTables());
+    assertEquals("older", operator.client(1).read("a"));
+  }
+
+  @Test
+  void aLaterTableWithoutHeadsDoesNotShiftTheReplayedRevisions() {
+    start(1, true);
+    MiniHistory history = new MiniHistory(cluster, 0);
+    long revision = update(history, "pod", 0, "first");
+    flushAll();
+    for (int i = 0; i < 2; i++) { // both snapshot files must exist for the later flush
+      fill("hot", 1);
+      saveAndCopy();
+    }
+    fill("hot", 1);
+    List<Map<FileId, byte[]>> intact = copyOfDisks();
+    corrupt(1, file -> file.lastIndexOf(prefix(18)));
+    MiniServer server = cluster.server(1);
+    byte[] snapshot = server.files.get(server.kernel.snapshots().files().newestFile(1));
+    Arrays.fill(Objects.requireNonNull(snapshot), BLOCK, 2 * BLOCK, (byte) 0); // the manifest
+    revision = update(history, "pod", revision, "second");
+    update(history, "pod", revision, "third");
+    flushWithoutSnapshot(
+        intact,
+        () -> {
+          for (int i = 0; i < 20; i++) {
+            history.write(MiniHistory.put("pod", "v".repeat(4_000), 0));
+          }
+        });
+    assertFalse(tablesWith(prefix(1)).containsAll(tablesWith(prefix(3))), "a table has no head");
+    refoundKeepingOlderValues();
+    history.connect(leader());
+    assertEquals("third", history.all(0).getFirst().value());
   }
 
   /** Without the key filter, each lock in a table may have ended. */
@@ -574,24 +736,22 @@ final class SnapshotSalvageTest {
     assertEquals("THEN 1", run("GET long"));
   }
 
-  /** A lost release looks like a live holder, whose mutual exclusion must last until the TTL. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void locksAndLeasesRollBackWithACorruptLog(boolean isHole) {
+  void aCorruptLogRevivesNoLockOrLease(boolean isHole) {
     start(1, true);
-    long held = lock("held");
+    long token = lock("ended-lock");
     fill("key", KEYS);
     corrupt(1, file -> file.length() / 2);
-    grant("live-lease", "live-member");
-    long token = lock("ended-lock");
+    grant("ended-lease", "ended-member");
     run("PUT lost <lost>");
     run("UNLOCK ended-lock #" + token);
+    run("REVOKE ended-lease");
     fill("later", 2);
     RefoundAfterDamageTest.damageLog(cluster.server(1), isHole);
-    assertEquals(0, refoundKeepingOlderValues().removedKeys());
-    assertEquals("THEN #0 up", run("RENEW_LOCK held #" + held + "; GET live-member"));
-    run("FENCE ended-lock #" + token + "; PUT fenced 1");
-    assertEquals("THEN absent", run("GET fenced"));
+    SalvageCounts counts = refoundKeepingOlderValues();
+    assertNothingRevived();
+    assertEquals(3, counts.removedKeys());
   }
 
   @Test

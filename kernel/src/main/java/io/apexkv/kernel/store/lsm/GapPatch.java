@@ -17,8 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Reconstructs the items of one gap in a corrupt table, page by page. It compares each page of a
@@ -245,12 +243,10 @@ public final class GapPatch {
 
   /**
    * Keeps only the keys of the next page that some peer can read, as far as it is in a range.
-   * Without the gap's Bloom filter, any key of the older runs may be intact, so these keys stay
-   * too.
    *
-   * @param policy decides instead which older values stay; null unless a snapshot is salvaged
+   * @param policy may also keep older values; null to hide them all
    */
-  void giveUp(KeySpan range, @Nullable SalvagePolicy policy, Predicate<ValueRef> mustNotReturn) {
+  void giveUp(KeySpan range, @Nullable SalvagePolicy policy) {
     if (local == null
         || rest == null
         || !range.contains(rest.lower(), 0, rest.lower().capacity())) {
@@ -271,27 +267,22 @@ public final class GapPatch {
       oldest =
           page.items().capacity() > 0 && oldest.isAfter(page.position()) ? page.position() : oldest;
     }
-    boolean hasWholePage = sources.contains(held);
-    if (!hasWholePage && (policy != null || gap.section() == null)) {
-      sources.addFirst(
-          policy == null
-              ? without(mustNotReturn, local, span, _ -> {})
-              : without(policy::hides, local, span, policy::removed));
+    if (policy != null && !sources.contains(held)) { // no peer has the whole page
+      sources.addFirst(keptBy(policy, local, span));
       oldest = oldest.isAfter(local.position()) ? local.position() : oldest;
     }
     held = overlay(oldest, span, sources);
   }
 
-  private RangePage without(
-      Predicate<ValueRef> hides, RangePage page, KeySpan span, Consumer<ValueRef> onRemoval) {
+  private RangePage keptBy(SalvagePolicy policy, RangePage page, KeySpan span) {
     GrowingBuffer kept = new GrowingBuffer();
     for (ValueRef item : page.list()) {
-      if (!hides.test(item)) {
+      if (!policy.hides(item)) {
         kept.add(item);
       } else if (!span.endsBefore(item)
           && gap.mayContain(item.buffer(), item.keyOffset(), item.keyLength())
           && engine.mayWait(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength())) {
-        onRemoval.accept(item); // an upper bound, because the item may be from a newer run
+        policy.removed(item); // an upper bound, because the item may be from a newer run
       }
     }
     return new RangePage(page.position(), span, kept.buffer().slice(0, kept.length()));

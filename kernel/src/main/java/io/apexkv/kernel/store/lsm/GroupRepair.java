@@ -9,7 +9,6 @@ import io.apexkv.kernel.store.DamagedRange;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.SalvagePolicy;
-import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.lsm.version.ApplyPosition;
 import io.apexkv.kernel.store.lsm.version.LsmVersion;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The repairs of one group's corrupt tables, and the log entry that waits for them. It also reads
@@ -43,7 +41,6 @@ public final class GroupRepair {
   private @Nullable GapDrop drop;
   private long givenUpIndex;
   private @Nullable SalvagePolicy policy;
-  private Predicate<ValueRef> mustNotReturn = _ -> true;
   private List<Integer> peers = List.of();
   private boolean hasCorruptTables;
   private boolean isStuck;
@@ -95,7 +92,7 @@ public final class GroupRepair {
     }
     for (GapPatch patch : openPatches()) {
       if (hasGivenUp() && !patch.awaitsAnyOf(peers)) {
-        givenUp.forEach(span -> patch.giveUp(span, policy, mustNotReturn));
+        givenUp.forEach(span -> patch.giveUp(span, policy));
       }
       progress += patch.advance() ? 1 : 0;
     }
@@ -324,17 +321,16 @@ public final class GroupRepair {
   }
 
   void giveUpAll(long index, SalvagePolicy newPolicy) {
-    giveUp(KeySpan.ALL, index, newPolicy::hides);
+    giveUp(KeySpan.ALL, index);
     policy = newPolicy;
   }
 
   /** See {@link io.apexkv.kernel.store.Engine#giveUp}. */
-  void giveUp(KeySpan span, long index, Predicate<ValueRef> mustNotReturn) {
+  void giveUp(KeySpan span, long index) {
     if (!hasGivenUp()) {
       givenUp.clear();
       policy = null;
     }
-    this.mustNotReturn = mustNotReturn;
     givenUpIndex = Math.max(givenUpIndex, index);
     if (!givenUp.contains(span)) {
       givenUp.add(span);

@@ -22,7 +22,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** The read path from an {@link LsmEngine} into its SSTables: lookups, pins, scans and cursors. */
 final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
@@ -282,8 +281,8 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   }
 
   @Override
-  public void giveUp(KeySpan span, long index, Predicate<ValueRef> mustNotReturn) {
-    engine.repair().giveUp(span, index, mustNotReturn);
+  public void giveUp(KeySpan span, long index) {
+    engine.repair().giveUp(span, index);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
@@ -15,12 +16,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
  * Reads all table files of a partition, and adds the tables that an incomplete manifest does not
- * list. It omits an unlisted table that is unfinished or corrupt, or has writes that the log will
- * replay.
+ * list. It drops and reports an unlisted table that is unfinished or corrupt.
+ *
+ * <p>A table with writes after the snapshot is omitted only if it is redundant: the snapshot's own
+ * tables have its older keys, and the log has its newer keys.
  */
 final class ManifestRecovery {
   private static final int MAX_READ_BYTES = 256 << 10;
@@ -37,7 +41,11 @@ final class ManifestRecovery {
   /** The highest version in each listed table. */
   private final TreeMap<FileId, Long> listedVersions = new TreeMap<>();
 
+  private boolean needsLaterTables;
+
+  // Of the current file.
   private long sequence;
+  private long tableVersion;
 
   ManifestRecovery(
       Disk disk,
@@ -60,14 +68,20 @@ final class ManifestRecovery {
         files.add(file);
       }
     }
-    nextFile();
+    needsLaterTables =
+        unlisted.isOutdated() || !new TreeSet<>(files).containsAll(listedVersions.keySet());
+    if (needsLaterTables || unlisted.lacksRows()) {
+      nextFile();
+    } else {
+      then.accept(listed);
+    }
   }
 
   private void nextFile() {
     if (!files.isEmpty()) {
       sequence = 0;
-      read(
-          files.removeFirst(), SnapshotWriter.fileOffset(0), new TableParser(unlisted.versionOf()));
+      tableVersion = 0;
+      read(files.removeFirst(), SnapshotWriter.fileOffset(0), new TableParser(this::addItem));
       return;
     }
     for (SortedRun run : listed.runs().reversed()) {
@@ -112,12 +126,24 @@ final class ManifestRecovery {
     return !parser.isComplete();
   }
 
-  private void endFile(FileId file, TableParser parser) {
-    if (listedVersions.containsKey(file)) {
-      listedVersions.put(file, parser.maxVersion());
-    } else if (parser.isComplete() && parser.maxVersion() <= unlisted.maxVersion()) {
-      order.addTable(parser.table(file, sequence), parser.lastKey(), parser.maxVersion());
+  private void addItem(ValueRef item) {
+    long version = item.isTombstone() ? 0 : unlisted.policy().versionOf(item);
+    tableVersion = Math.max(tableVersion, version);
+    if (version > unlisted.snapshotVersion()) {
+      unlisted.newerKeys().add(item);
     }
+  }
+
+  private void endFile(FileId file, TableParser parser) {
+    boolean isListed = listedVersions.replace(file, tableVersion) != null;
+    boolean isNeeded =
+        !isListed && (needsLaterTables || tableVersion <= unlisted.snapshotVersion());
+    if (isNeeded && parser.isComplete()) {
+      order.addTable(parser.table(file, sequence), parser.lastKey(), tableVersion);
+    } else if (isNeeded) {
+      unlisted.policy().droppedTable();
+    }
+    unlisted.newerKeys().endTable(isNeeded && parser.isComplete());
     nextFile();
   }
 }

@@ -1,12 +1,11 @@
 package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.SalvagePolicy;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 
 /** Receives the life cycle of snapshots, so that the LSM tree knows which manifest is durable. */
 public interface SnapshotListener {
@@ -30,11 +29,18 @@ public interface SnapshotListener {
   /**
    * How a salvage recovers the tables that its manifest does not list.
    *
-   * @param maxVersion the log replays all later writes
-   * @param versionOf the version of the entry that wrote an item; 0 if it is unknown
+   * @param snapshotVersion the version of the snapshot's last entry
+   * @param lacksRows whether a part of the manifest is unreadable
+   * @param isOutdated whether entries are lost between the snapshot and the log
+   * @param newerKeys is filled by the recovery
    */
   record UnlistedTables(
-      long maxVersion, ToLongFunction<ValueRef> versionOf, ByteBuffer readBuffer) {}
+      long snapshotVersion,
+      boolean lacksRows,
+      boolean isOutdated,
+      SalvagePolicy policy,
+      NewerKeys newerKeys,
+      ByteBuffer readBuffer) {}
 
   /**
    * Encodes a complete manifest from the readable rows of a corrupt snapshot.

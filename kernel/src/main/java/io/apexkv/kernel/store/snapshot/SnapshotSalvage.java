@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ManifestHeader;
 import io.apexkv.kernel.store.SalvagePolicy;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.SnapshotListener.UnlistedTables;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ final class SnapshotSalvage {
   private final SnapshotListener tables;
   private final Order order;
   private final UnreadKeys unread;
+  private final NewerKeys newerKeys = new NewerKeys();
+  private final ValueRef item = new ValueRef();
   private final List<ByteBuffer> manifestRows = new ArrayList<>();
 
   /** The rest of a record that began before a corrupt block. */
@@ -142,18 +145,27 @@ final class SnapshotSalvage {
       }
       return bytes;
     }
-    state.engine().load(buffer, at, bytes);
+    item.set(buffer, at);
+    if (!newerKeys.supersedes(item)) {
+      state.engine().load(buffer, at, bytes);
+    }
     return bytes;
   }
 
   private void loadManifest() {
     if (manifest == null) {
       UnlistedTables unlisted =
-          new UnlistedTables(replayVersion(), order.policy::versionOf, reader.lendBuffer());
+          new UnlistedTables(
+              header.index() + header.versionOffset(),
+              lacksRows(),
+              isOutdated(),
+              order.policy,
+              newerKeys,
+              reader.lendBuffer());
       tables.rebuildManifest(
           header,
           manifestRows,
-          lacksTables() ? unlisted : null,
+          order.policy.keepsOlderValues() ? unlisted : null,
           rows -> {
             manifest = rows;
             reader.returnBuffer();
@@ -193,7 +205,8 @@ final class SnapshotSalvage {
   }
 
   void reportLoss() {
-    boolean losesLaterWrites = isOutdated() || loadedSessionBytes < header.sessionBytes();
+    boolean losesLaterWrites =
+        isOutdated() || !newerKeys.isEmpty() || loadedSessionBytes < header.sessionBytes();
     order.policy.loaded(
         new SalvagePolicy.Loss(
             unread.count(), unread.matcher(lacksTables()), losesLaterWrites, replayVersion()));

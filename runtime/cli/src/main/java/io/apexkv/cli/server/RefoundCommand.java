@@ -320,9 +320,9 @@ public final class RefoundCommand extends RecoveryCommand {
                   + " --hide-older-values prevents that, but may delete intact keys."
                   + " A history keyspace that has lost its record returns as salvaged-ID.");
       sentences.add(
-          "Locks and leased keys are removed if their end may be in the snapshot's corrupt part,"
-              + " even if their holder still runs. A Redis lock is an ordinary key, and may return"
-              + " until it expires.");
+          "A salvage removes the locks and leased keys whose end may be unreadable, even if their"
+              + " holder still runs: ALL of them if its log is damaged too. A Redis lock is an"
+              + " ordinary key, and may return until it expires.");
       oldSalvagers(stuck, map).ifPresent(problem -> sentences.add("Upgrade first: " + problem));
     }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
@@ -379,7 +379,10 @@ public final class RefoundCommand extends RecoveryCommand {
                         + " log. Keys in corrupt blocks are lost, and replayed writes may get other"
                         + " results. If such a block has the record of a history keyspace or"
                         + " lease, all its keys are affected. If it has sessions, any write after"
-                        + " the snapshot may be lost."));
+                        + " the snapshot may be lost. If it has the release of a lock, the next"
+                        + " holder's guarded writes are lost, although the log has them. If the"
+                        + " snapshot is outdated or lacks a table, a replayed write, such as an"
+                        + " increment, may apply twice."));
     partitions(stuck, said -> isIncomplete(said, map))
         .ifPresent(
             names ->

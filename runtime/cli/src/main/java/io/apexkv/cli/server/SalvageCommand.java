@@ -119,9 +119,8 @@ public final class SalvageCommand extends RecoveryCommand {
           "To see what is left: " + pasted("salvage"));
     }
     List<String> result = list("Given up: ", ranges);
-    result.add("Keys that were readable are unchanged. The others are absent, and can be written.");
+    result.add("The lost keys are absent, and can be written. The remaining keys are unchanged.");
     if (!losses.isEmpty()) {
-      result.add("Where a table or its Bloom filter was lost, older values may have returned.");
       result.addAll(tornTransactionWarning(census.map()));
     }
     say(facts(ranges, true), result);
@@ -172,8 +171,8 @@ public final class SalvageCommand extends RecoveryCommand {
     List<String> sentences = list("No intact copy: ", ranges);
     sentences.add(
         "The keys of these ranges that no replica can read will be deleted, also their older"
-            + " values. All other keys stay. Watches on these partitions end, and an affected"
-            + " history keyspace is compacted.");
+            + " values. Keys outside the ranges stay. Watches on these partitions end, and an"
+            + " affected history keyspace is compacted.");
     if (ranges.stream().anyMatch(range -> range.group() == Config.LOCAL_GROUP)) {
       sentences.add(
           "If a quorum keyspace has lost a whole table or its key index, the lost keys are unknown."
@@ -181,10 +180,10 @@ public final class SalvageCommand extends RecoveryCommand {
     }
     if (ranges.stream().anyMatch(range -> Config.isPartition(range.group()))) {
       sentences.add(
-          "If a partition has lost a whole table or its Bloom filter, the lost keys are unknown."
-              + " Readable keys are then kept, so older values and deleted keys may return in that"
-              + " range, except locks and leased keys. A server of version 0.2.0 deletes ALL older"
-              + " keys of the range instead, so upgrade it first.");
+          "INTACT keys of these ranges are deleted too, if they are in older tables and no peer can"
+              + " supply them: about 1 % of them, or ALL if the whole table or its Bloom filter is"
+              + " lost. Their values may be outdated. 'apex export --data-dir' extracts plain keys"
+              + " from the checkpoint.");
       sentences.addAll(tornTransactionWarning(map));
     }
     sentences.add(setAsideNotice());

@@ -98,11 +98,16 @@ final class SalvageResults {
     }
     return result.isRunning()
         ? " is still being salvaged. See 'apex status'."
-        : ": kept %s, and removed %s. Its snapshot had %s."
+        : ": kept %s, and removed %s. Its snapshot had %s.%s"
             .formatted(
                 Amounts.count(result.keptKeys(), "key"),
                 Amounts.count(result.removedKeys(), "readable key"),
-                Amounts.count(result.unreadableRecords(), "unreadable record"));
+                Amounts.count(result.unreadableRecords(), "unreadable record"),
+                result.droppedTables() == 0
+                    ? ""
+                    : " It also dropped "
+                        + Amounts.count(result.droppedTables(), "corrupt or unfinished table")
+                        + ", whose keys are not counted.");
   }
 
   /** Adds the counts of a group, if its salvage is complete. */
@@ -113,6 +118,7 @@ final class SalvageResults {
         : facts
             .add("keptKeys", result.keptKeys())
             .add("removedKeys", result.removedKeys())
-            .add("unreadableRecords", result.unreadableRecords());
+            .add("unreadableRecords", result.unreadableRecords())
+            .add("droppedTables", result.droppedTables());
   }
 }

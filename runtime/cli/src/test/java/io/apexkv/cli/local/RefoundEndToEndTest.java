@@ -100,6 +100,7 @@ class RefoundEndToEndTest extends LocalClusterFixture {
 
     apex("refound", "--lost", "2", "--accept-loss").said("Every group has a leader again");
     awaitSays("If you are sure", "salvage");
+    apex("salvage").said("INTACT keys of these ranges are deleted too");
 
     Path blocker = Files.createFile(files().data(1).resolve("set-aside"));
     apex("salvage", "--accept-loss").ended(1).said("nothing was changed");

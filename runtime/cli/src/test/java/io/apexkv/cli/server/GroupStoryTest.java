@@ -167,6 +167,12 @@ final class GroupStoryTest {
     RefoundCommand.refuseOldSalvagers(List.of(new Testimony(1, Map.of(1, upgraded))), MAP);
   }
 
+  @Test
+  void theDryRunNamesTheWritesThatAReplayGetsWrong() {
+    String text = dryRun(GroupReport.STATE_LOST | GroupReport.SALVAGEABLE);
+    assertTrue(text.contains("guarded writes are lost") && text.contains("apply twice"), text);
+  }
+
   private static String dryRun(int troubles) {
     Testimony said =
         new Testimony(1, Map.of(1, report(1, 0, 0, troubles), 2, report(2, 0, 0, troubles)));

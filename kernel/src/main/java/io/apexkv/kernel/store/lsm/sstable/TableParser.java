@@ -7,11 +7,11 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
-import java.util.function.ToLongFunction;
+import java.util.function.Consumer;
 
 /** Derives the manifest's metadata of an SSTable from its payload, which has no footer. */
 public final class TableParser {
-  private final ToLongFunction<ValueRef> versionOf;
+  private final Consumer<ValueRef> onItem;
   private final GrowingBuffer window = new GrowingBuffer();
   private final GrowingBuffer lastKey = new GrowingBuffer();
   private final ValueRef item = new ValueRef();
@@ -23,17 +23,16 @@ public final class TableParser {
   private ByteBuffer firstKey = KeySpan.OPEN;
   private int itemBytes;
   private int maxValueBytes;
-  private long maxVersion;
   private boolean isInSection;
   private int secondaryOffset;
   private int secondaryEnd;
   private int topOffset;
 
   /**
-   * @param versionOf the version of the entry that wrote an item; 0 if it is unknown
+   * @param onItem receives each value and tombstone
    */
-  public TableParser(ToLongFunction<ValueRef> versionOf) {
-    this.versionOf = versionOf;
+  public TableParser(Consumer<ValueRef> onItem) {
+    this.onItem = onItem;
   }
 
   /** Takes the next bytes of the payload. */
@@ -73,7 +72,7 @@ public final class TableParser {
     lastKey.set(item.buffer(), item.keyOffset(), item.keyLength());
     itemBytes += item.itemBytes();
     maxValueBytes = Math.max(maxValueBytes, item.length());
-    maxVersion = Math.max(maxVersion, item.isTombstone() ? 0 : versionOf.applyAsLong(item));
+    onItem.accept(item);
     isInSection = true;
   }
 
@@ -99,11 +98,6 @@ public final class TableParser {
   /** Whether the top index has ended the payload. */
   public boolean isComplete() {
     return topOffset > 0;
-  }
-
-  /** The highest version of the items so far. */
-  public long maxVersion() {
-    return maxVersion;
   }
 
   public ByteBuffer lastKey() {

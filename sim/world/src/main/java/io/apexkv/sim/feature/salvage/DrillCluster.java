@@ -53,9 +53,6 @@ final class DrillCluster {
 
   final World world;
 
-  /** The payloads of the tables that have lost a Bloom filter. */
-  final StringBuilder unfiltered = new StringBuilder();
-
   /** The ranges that the operator has tried to give up. */
   final List<KeySpan> givenUp = new ArrayList<>();
 
@@ -137,12 +134,6 @@ final class DrillCluster {
           SectorRange range =
               new SectorRange(file, sector * Sectors.SECTOR_BYTES, Sectors.SECTOR_BYTES);
           node.disk().damage().inject(CorruptionKind.FLIPPED, range, prng);
-        }
-        if (INDEX_ROW
-            .matcher(payload)
-            .results()
-            .anyMatch(row -> row.end() / Sectors.PAYLOAD_BYTES == sector)) {
-          unfiltered.append(payload);
         }
       }
     }

@@ -17,9 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Corrupts all current copies of a key, and salvages while nodes crash. Older values remain in
@@ -28,8 +26,6 @@ import java.util.TreeSet;
  * <p>A read returns an error or the last write. It may find a key absent only in a range that was
  * given up, and only if it was written before the corruption. A lost key never returns. In the end
  * all replicas are equal, and all keys are served.
- *
- * <p>If a table loses its Bloom filter, only its own keys may be lost. They may get older values.
  */
 final class SalvageDrill {
 
@@ -48,9 +44,7 @@ final class SalvageDrill {
   /** The writes with an unknown outcome. */
   private final Map<String, String> pending = new TreeMap<>();
 
-  private final Set<String> olderValues = new TreeSet<>();
   private final String victim;
-  private final boolean losesFilter;
   private long crashesLeft;
   private int lostKeys;
 
@@ -62,7 +56,6 @@ final class SalvageDrill {
     cluster = new DrillCluster(parent, factory, prng, /* losesSnapshots= */ false);
     keyspace = new DrillKeyspace(cluster, Kind.values()[(int) prng.below(Kind.values().length)]);
     victim = key(prng.below(KEYS));
-    losesFilter = keyspace.kind == Kind.PLAIN && victim.hashCode() % 3 == 0;
     crashesLeft = prng.below(3);
   }
 
@@ -99,7 +92,7 @@ final class SalvageDrill {
   }
 
   private void corrupt() {
-    if (losesFilter) {
+    if (keyspace.kind == Kind.PLAIN && victim.hashCode() % 3 == 0) {
       cluster.corruptFilterOf(value(victim, 2));
       maxLostKeys = Integer.MAX_VALUE;
     }
@@ -143,7 +136,7 @@ final class SalvageDrill {
 
   private void write(String key, String value) {
     cluster.await("a write of " + key, () -> keyspace.write(key, value));
-    olderValues.add(Objects.requireNonNullElse(model.put(key, value), ABSENT));
+    model.put(key, value);
     pending.remove(key);
   }
 
@@ -166,10 +159,7 @@ final class SalvageDrill {
       return;
     }
     lostKeys++;
-    boolean isUnfiltered = keyspace.kind != Kind.QUORUM && cluster.unfiltered.indexOf(key) >= 0;
-    boolean mayReturn = isUnfiltered && found.contains(key) && olderValues.contains(found);
-    if (!(found.equals(ABSENT) || mayReturn)
-        || (losesFilter && !isUnfiltered)
+    if (!found.equals(ABSENT)
         || expected.equals(value(victim, 3))
         || lostKeys > maxLostKeys
         || cluster.givenUp.stream().noneMatch(span -> keyspace.mayBeIn(span, key))) {
