@@ -3,6 +3,7 @@ package io.apexkv.cli.server;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.RangeText;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       "0:Every group has a leader again, or there is nothing to refound.",
-      "1:Recovery timed out, or a server could not save its checkpoint.",
+      "1:Recovery timed out, a group is still loading, or a server could not save its checkpoint.",
       MapCommand.NO_ANSWER_TEXT,
       "64:--accept-loss is missing, an option is invalid, or the cluster refuses."
     },
@@ -110,9 +111,10 @@ public final class RefoundCommand extends RecoveryCommand {
     lost =
         map.servers().stream().map(ServerRow::id).filter(id -> census.voice(id) == null).toList();
     List<Long> groups = map.assignments().stream().map(Assignment::group).toList();
-    List<Testimony> stuck =
-        Testimony.take(census, groups).stream().filter(said -> isStuck(said, map)).toList();
+    List<Testimony> all = Testimony.take(census, groups);
+    List<Testimony> stuck = all.stream().filter(said -> isStuck(said, map)).toList();
     if (stuck.isEmpty()) {
+      refuseWhileLoading(all);
       say(
           facts(stuck, map),
           List.of(
@@ -211,6 +213,20 @@ public final class RefoundCommand extends RecoveryCommand {
                   + " is too old to have it.",
               "Give the addresses of all running servers with --servers.");
         }
+      }
+    }
+  }
+
+  /** A replica reports a corrupt snapshot only after it has waited for a peer's copy. */
+  static void refuseWhileLoading(List<Testimony> groups) {
+    for (Testimony said : groups) {
+      if (said.leader().isEmpty()
+          && !said.servers(report -> report.has(GroupReport.LOADING)).isEmpty()) {
+        throw new UserMistake(
+            ExitCodes.FAILED,
+            "nothing was changed: group %d has no leader, and is still loading or repairing a snapshot."
+                .formatted(said.group()),
+            "Repeat the command in a few seconds, or see 'apex status'.");
       }
     }
   }

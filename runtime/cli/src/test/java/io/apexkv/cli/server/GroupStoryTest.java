@@ -173,6 +173,14 @@ final class GroupStoryTest {
     assertTrue(text.contains("guarded writes are lost") && text.contains("apply twice"), text);
   }
 
+  @Test
+  void refoundReportsNoSuccessWhileALeaderlessGroupLoads() {
+    GroupReport loading = report(1, 0, 0, GroupReport.LOADING);
+    List<Testimony> leaderless = List.of(new Testimony(1, Map.of(1, loading)));
+    assertThrows(UserMistake.class, () -> RefoundCommand.refuseWhileLoading(leaderless));
+    RefoundCommand.refuseWhileLoading(List.of(new Testimony(1, Map.of(1, report(1, 0, 0, 0)))));
+  }
+
   private static String dryRun(int troubles) {
     Testimony said =
         new Testimony(1, Map.of(1, report(1, 0, 0, troubles), 2, report(2, 0, 0, troubles)));
