@@ -94,6 +94,9 @@ public record MemberConfig(
     }
     Member self = joinedWith.getLast();
     List<Member> members = isPositional() ? joinedWith : withPeers(joinedWith);
+    if (source == Source.OPTIONS && !address.isEmpty() && !address.equals(self.address())) {
+      requireFreeAddress(members, voters);
+    }
     boolean isAsJoined =
         members.contains(self) && (address.isEmpty() || address.equals(self.address()));
     return readdress(
@@ -128,6 +131,21 @@ public record MemberConfig(
     return source == Source.FIRST_START
         && listed.stream().map(Member::address).toList().containsAll(others)
         && listed.stream().anyMatch(one -> !gone.contains(one.node()));
+  }
+
+  /** A founder's successor selects its address by --id, so a wrong id selects another server's. */
+  private void requireFreeAddress(List<Member> members, List<Superblock.Voter> voters)
+      throws StartRefused {
+    for (Member other : members) {
+      if (other.node() != node
+          && other.address().equals(address)
+          && voters.stream().noneMatch(voter -> voter.node() == other.node() && voter.isGone())) {
+        throw new StartRefused(
+            "the directory belongs to node %d, but %s is the address of node %d."
+                .formatted(node, address, other.node()),
+            "Give the directory of this node, or the --id with which this directory has joined.");
+      }
+    }
   }
 
   private List<Member> withPeers(List<Member> joinedWith) throws StartRefused {

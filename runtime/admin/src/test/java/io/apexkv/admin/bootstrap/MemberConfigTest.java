@@ -46,6 +46,20 @@ class MemberConfigTest {
   }
 
   @Test
+  void aSuccessorMovesOnlyToAFreeAddress() throws StartRefused {
+    List<Member> joinedWith = new ArrayList<>(THREE);
+    joinedWith.add(new Member(4, "b:1"));
+    assertEquals("b:1", successorAt("y:1").resolve(joinedWith, FOUNDERS, 4, true).formerAddress());
+    assertEquals(4, successorAt("b:1").resolve(joinedWith, FOUNDERS, 4, true).node());
+    assertThrows(
+        StartRefused.class, () -> successorAt("c:1").resolve(joinedWith, FOUNDERS, 4, true));
+  }
+
+  private static MemberConfig successorAt(String address) {
+    return new MemberConfig(4, List.of(), MemberConfig.Source.OPTIONS, address, List.of(address));
+  }
+
+  @Test
   void withoutAMapTheListMustBeginWithTheFounders() throws StartRefused {
     assertEquals(
         THREE, listing("a:1", "a:1,b:1,c:1,d:1").resolve(List.of(), FOUNDERS, 1, false).members());
