@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.PendingTtlReset;
+import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -240,7 +241,9 @@ final class Draft {
       case PUT_KEEP_TTL -> write(clause, isPresent, 0, keptExpiry(isPresent), keptLease(isPresent));
       case APPEND -> {
         int keptBytes = isPresent ? current.length() : 0;
-        yield write(clause, isPresent, keptBytes, keptExpiry(isPresent), keptLease(isPresent));
+        yield (isPresent && isAlreadyApplied(engine, clause))
+            ? results.addNumber(version, keptBytes)
+            : write(clause, isPresent, keptBytes, keptExpiry(isPresent), keptLease(isPresent));
       }
       case GRANT ->
           (isPresent && current.lease() != current.changed())
@@ -257,10 +260,22 @@ final class Draft {
           isPresent ? setExpiry(clause, newExpiry(clause)) : results.addFound(false);
       case EXPIRE_IF -> isPresent ? expireIf(clause) : results.addFound(false);
       case TTL -> isPresent ? addMetadata(clause) : results.addFound(false);
-      case INCR -> increment(clause, isPresent);
+      case INCR -> increment(engine, clause, isPresent);
       case DEL -> delete(clause, isPresent);
       default -> throw new IllegalStateException("clause " + clause + " is no operation");
     };
+  }
+
+  /**
+   * Whether the stored item already has this entry's effect. A salvage may keep SSTables that are
+   * newer than its snapshot, and an increment or append must not apply twice.
+   */
+  private boolean isAlreadyApplied(Engine engine, int clause) {
+    if (itemAfter[clause] != UNCHANGED || current.changed() < version) {
+      return false;
+    }
+    DiskTier tables = engine.diskTier();
+    return tables != null && tables.isSalvagingSnapshot();
   }
 
   /** The new value is so many bytes of the old one, and then the clause's. */
@@ -390,11 +405,14 @@ final class Draft {
         expiresAtMillis == Items.NEVER ? ResultCodes.NO_EXPIRY : expiresAtMillis - logTimeMillis);
   }
 
-  private boolean increment(int clause, boolean isPresent) {
+  private boolean increment(Engine engine, int clause, boolean isPresent) {
     if (isPresent && !Decimal.isValid(current.buffer(), current.offset(), current.length())) {
       return abort(ResultCodes.NOT_A_NUMBER, clause);
     }
     long old = isPresent ? Decimal.parse(current.buffer(), current.offset(), current.length()) : 0;
+    if (isPresent && isAlreadyApplied(engine, clause)) {
+      return results.addNumber(version, old);
+    }
     long sum = old + clauses.number(clause);
     if ((sum < old) != (clauses.number(clause) < 0)) {
       return abort(ResultCodes.OVERFLOW, clause);

@@ -90,6 +90,9 @@ public interface DiskTier {
 
   void giveUpAll(long index, SalvagePolicy policy);
 
+  /** Whether {@link #giveUpAll} is in force, so the log is replayed on a salvaged snapshot. */
+  boolean isSalvagingSnapshot();
+
   boolean hasGivenUp();
 
   // Snapshots.

@@ -508,6 +508,22 @@ final class SnapshotSalvageTest {
     assertEquals(List.of("newer"), history.all(0).stream().map(MiniHistory.Row::value).toList());
   }
 
+  @Test
+  void aWriteThatALaterTableHasIsNotAppliedTwice() {
+    start(1, true);
+    flush();
+    Map<FileId, byte[]> outdated = saveAndCopy();
+    run("INCR counter #1; APPEND text a");
+    truncateLog();
+    run("INCR counter #10; APPEND text b");
+    run("INCR counter #100; INCR counter #1000; APPEND text c");
+    flushWithoutSnapshot(copyOfDisks());
+    restoreSnapshots(outdated);
+    refoundKeepingOlderValues();
+    assertEquals("1111", operator.client(1).read("counter"));
+    assertEquals("abc", operator.client(1).read("text"));
+  }
+
   /** The log still reaches back to the older snapshot. */
   @Test
   void aSnapshotWhoseTablesWereCompactedKeepsTheirKeys() {

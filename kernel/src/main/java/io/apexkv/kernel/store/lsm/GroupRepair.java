@@ -320,6 +320,10 @@ public final class GroupRepair {
     }
   }
 
+  boolean isSalvagingSnapshot() {
+    return policy != null && hasGivenUp();
+  }
+
   void giveUpAll(long index, SalvagePolicy newPolicy) {
     giveUp(KeySpan.ALL, index);
     policy = newPolicy;

@@ -291,6 +291,11 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   }
 
   @Override
+  public boolean isSalvagingSnapshot() {
+    return engine.repair().isSalvagingSnapshot();
+  }
+
+  @Override
   public boolean hasGivenUp() {
     return engine.repair().hasGivenUp();
   }

@@ -397,8 +397,8 @@ public final class RefoundCommand extends RecoveryCommand {
                         + " lease, all its keys are affected. If it has sessions, any write after"
                         + " the snapshot may be lost. If it has the release of a lock, the next"
                         + " holder's guarded writes are lost, although the log has them. If the"
-                        + " snapshot is outdated or lacks a table, a replayed write, such as an"
-                        + " increment, may apply twice."));
+                        + " snapshot is outdated or lacks a table, replayed comparisons may fail,"
+                        + " and all locks and leased keys are removed."));
     partitions(stuck, said -> isIncomplete(said, map))
         .ifPresent(
             names ->

@@ -170,7 +170,8 @@ final class GroupStoryTest {
   @Test
   void theDryRunNamesTheWritesThatAReplayGetsWrong() {
     String text = dryRun(GroupReport.STATE_LOST | GroupReport.SALVAGEABLE);
-    assertTrue(text.contains("guarded writes are lost") && text.contains("apply twice"), text);
+    assertTrue(
+        text.contains("guarded writes are lost") && text.contains("comparisons may fail"), text);
   }
 
   @Test
