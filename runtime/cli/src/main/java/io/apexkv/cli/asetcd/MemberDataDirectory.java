@@ -10,6 +10,7 @@ import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.node.JoinFiles;
+import io.apexkv.server.node.SuperblockPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,13 +45,29 @@ record MemberDataDirectory(EtcdConfig config) {
       }
       founderArguments(cluster).lines().forEach(arguments::add);
     } else if (!JoinFiles.isComplete(data)) {
-      // If the file is lost, the node checks the flags against its superblock.
       ChecksummedTextFile.read(founders)
-          .orElseGet(() -> founderArguments(config.initialCluster()))
+          .orElseGet(this::argumentsFromFlags)
           .lines()
           .forEach(arguments::add);
     }
     return arguments;
+  }
+
+  /** After a restore, or if the saved list is lost, the flags must fit the superblock. */
+  private String argumentsFromFlags() {
+    List<String> cluster = config.initialCluster();
+    long position = cluster.indexOf(config.advertisedPeer().address()) + 1L;
+    long owner = SuperblockPaths.peek(data()).map(Superblock::node).orElse(position);
+    if (owner != position) {
+      throw new UserMistake(
+          "'%s' belongs to node %d, but --name is number %d among the sorted names of --initial-cluster."
+              .formatted(data(), owner, position),
+          "Give the founders' list, and this member's directory. To restore a backup for this"
+              + " member, use --id "
+              + position
+              + ".");
+    }
+    return founderArguments(cluster);
   }
 
   private void requireNoOtherData() {
@@ -63,7 +80,9 @@ record MemberDataDirectory(EtcdConfig config) {
     if (Files.exists(config.directory().resolve(FileNames.of(Superblock.FILE)))) {
       throw new UserMistake(
           "'" + config.directory() + "' is a data directory of 'apex node'.",
-          "Start it with 'apex node --etcd-port 2379'.");
+          "Start it with 'apex node --etcd-port 2379'. For as-etcd, restore a backup into '"
+              + data()
+              + "'.");
     }
   }
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.server.node.DataDirectory;
+import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,6 +101,15 @@ class AsEtcdCommandTest {
     Files.createFile(Files.createDirectory(directory.resolve("apexkv")).resolve("data"));
     assertTrue(first.remove("--bootstrap=true"));
     assertEquals(first, prepare("--initial-cluster-state=existing"));
+  }
+
+  @Test
+  void aDirectoryThatWasRestoredForAnotherMemberNamesTheRightId() throws Exception {
+    DataDirectory.format(directory.resolve("apexkv"), RunningNode.CLUSTER, 1, 1);
+    String list = "--initial-cluster=default=http://localhost:2380,";
+    String error = assertThrows(UserMistake.class, () -> prepare(list + "a=http://a:1")).toString();
+    assertTrue(error.contains("use --id 2"), error);
+    assertTrue(prepare(list + "z=http://z:1").contains("--id=1"));
   }
 
   private List<String> prepare(String flag) throws IOException {
