@@ -4,7 +4,6 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.PendingTtlReset;
-import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -271,11 +270,9 @@ final class Draft {
    * newer than its snapshot, and an increment or append must not apply twice.
    */
   private boolean isAlreadyApplied(Engine engine, int clause) {
-    if (itemAfter[clause] != UNCHANGED || current.changed() < version) {
-      return false;
-    }
-    DiskTier tables = engine.diskTier();
-    return tables != null && tables.isSalvagingSnapshot();
+    return itemAfter[clause] == UNCHANGED
+        && current.changed() >= version
+        && engine.isSalvagingSnapshot();
   }
 
   /** The new value is so many bytes of the old one, and then the clause's. */

@@ -90,7 +90,6 @@ public interface DiskTier {
 
   void giveUpAll(long index, SalvagePolicy policy);
 
-  /** Whether {@link #giveUpAll} is in force, so the log is replayed on a salvaged snapshot. */
   boolean isSalvagingSnapshot();
 
   boolean hasGivenUp();

@@ -213,6 +213,12 @@ public interface Engine extends Keys, Snapshottable {
     }
   }
 
+  /** Whether {@link #giveUpAll} is in force, so the log is replayed on a salvaged snapshot. */
+  default boolean isSalvagingSnapshot() {
+    DiskTier tables = diskTier();
+    return tables != null && tables.isSalvagingSnapshot();
+  }
+
   /** Whether arbitrary keys may be missing: from {@link #giveUp} until its entry is applied. */
   default boolean hasGivenUp() {
     DiskTier tables = diskTier();
