@@ -38,7 +38,7 @@ final class Focus {
   private int maxGroups = 2;
   private int oneNodePercent;
   private int fiveNodesPercent = 5;
-  private int plainRate = 150;
+  private int plainRate = 300;
   private int floodsOfEight = 1;
   private int singleEntriesOfEight = 1;
 
@@ -80,7 +80,7 @@ final class Focus {
     options.put(SwarmOption.HISTORY, 35);
     options.put(SwarmOption.CROSS_PARTITION, 25);
     ExtraWorkload.USUAL.forEach(workload -> clients.put(workload, 50));
-    return plainRate(300);
+    return plainRate(450);
   }
 
   /** Each plan has about half of these kinds, because one fault can mask another. */

@@ -131,7 +131,7 @@ public enum Profile {
       new Focus()
           .often(LEVEL_2)
           .sometimes(UNSAFE, GOSSIP)
-          .plainRate(800)
+          .plainRate(1_200)
           .fiveNodesPercent(50)
           .singleEntries()
           .alwaysFault(DEPOSE, CRASH_ELECTING)
@@ -179,7 +179,7 @@ public enum Profile {
           .often(READ_LEASES, LEVEL_3)
           .sometimes(SwarmOption.HISTORY, SwarmOption.TRANSACTIONS)
           .someClients(REPLICA_READS, SCANS)
-          .plainRate(800)
+          .plainRate(1_200)
           .faults(SLOW_LINK, DEPOSE, CLOCK_DRIFT, TRANSFER, ONE_WAY_PARTITION, DELAY, STOP)
           .steps(FORWARDING, HANDING_OVER, ELECTED, COMMITTING)),
   MEMBERSHIP(
@@ -192,7 +192,7 @@ public enum Profile {
       new Focus()
           .sometimes(UNSAFE)
           .oneNodePercent(20)
-          .plainRate(800)
+          .plainRate(1_200)
           .groups(2, 3)
           .alwaysFault(SLOW_DISK, PARTITION)
           .faults(CRASH_WRITING, CRASH_RECOVERING, POWER_LOSS, DISK_ERROR, DEPOSE, DISK_FULL)
@@ -218,7 +218,7 @@ public enum Profile {
           .always(UNEVEN_MEMORY)
           .often(FULL_MEMORY)
           .anyData()
-          .plainRate(800)
+          .plainRate(1_200)
           .faults(LATE_ENGINE, HOARD_SESSIONS, POWER_LOSS)
           .steps(FULL, RECOVERED, FETCHING, FLUSHING)),
   BACKUPS(
@@ -241,7 +241,7 @@ public enum Profile {
           .always(SMALL_LOG, KEYSPACES)
           .inHalf(LEVEL_2)
           .sometimes(DAMAGE)
-          .plainRate(800)
+          .plainRate(1_200)
           .groups(2, 3)
           .alwaysFault(DISK_FULL, CRASH)
           .faults(POWER_LOSS, DEPOSE)
