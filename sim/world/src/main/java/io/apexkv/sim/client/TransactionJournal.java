@@ -64,6 +64,19 @@ public final class TransactionJournal {
     return submissions.stream().filter(Objects::nonNull).map(Objects::requireNonNull).toList();
   }
 
+  /** How many read-only transactions, or else others, ran a branch and were answered. */
+  public long acknowledged(boolean areReads) {
+    return submissions().stream()
+        .filter(each -> each.ending() == Ending.THEN_RAN || each.ending() == Ending.ELSE_RAN)
+        .map(each -> each.ending() == Ending.THEN_RAN ? each.then() : each.otherwise())
+        .filter(branch -> branch.stream().allMatch(TransactionJournal::isRead) == areReads)
+        .count();
+  }
+
+  private static boolean isRead(Term term) {
+    return term.kind() == Submission.Kind.GET || term.kind() == Submission.Kind.TTL;
+  }
+
   /** A client asks; returns the number for {@link #ended}. Until then its outcome is unknown. */
   public int invoked(Transaction transaction) {
     return invoked(transaction.clauses());

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param traceHash of all inputs and effects
  * @param events that happened
  * @param simulatedNanos world time that passed
- * @param acknowledgedWrites PUTs, DELs and CAS that were answered
+ * @param acknowledgedWrites PUTs, DELs, CAS and writing transactions that were answered
  * @param acknowledgedReads GETs that were answered
  * @param failed operations that certainly did nothing
  * @param unknown operations of which nobody can say

@@ -154,6 +154,11 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   }
 
   @Override
+  public long acknowledged(boolean areReads) {
+    return journal.acknowledged(areReads);
+  }
+
+  @Override
   public void verify() {
     for (Submission each : journal.submissions()) {
       if (each.spansPartitions(journal::partitionOf)) {

@@ -64,6 +64,11 @@ public final class TransactionFeature implements Feature {
   }
 
   @Override
+  public long acknowledged(boolean areReads) {
+    return context.transactions().acknowledged(areReads);
+  }
+
+  @Override
   public void verify() {
     context.checkTransactions(context.transactions());
   }
