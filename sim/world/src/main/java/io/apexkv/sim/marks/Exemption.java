@@ -92,6 +92,9 @@ public enum Exemption implements Mark {
   NO_WATCH_HISTORY(
       134, "A node with little memory has refused a watch. It need not keep any history."),
   READ_ONLY_HOT_KEYS(527, "In a small or full store, the transactions of `hot-keys` only read."),
+  OVERTAKEN_GET(
+      645,
+      "A scan or read-only transaction with flag 2 is answered before a GET of the same state."),
   SHORT_PAGES(123, "A read budget is tiny, so a page of a scan may be empty.");
 
   private static final String PREFIX = "exempt: ";

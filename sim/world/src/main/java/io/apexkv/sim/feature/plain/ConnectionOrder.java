@@ -135,6 +135,30 @@ final class ConnectionOrder extends Oracle {
     }
   }
 
+  /**
+   * Moves an answered scan or read-only transaction to the front, if only reads precede it. They
+   * all have one turn, and any of them may wait for the disk. Returns whether it has passed a GET.
+   */
+  boolean passesGets(int key, int operation) {
+    Line line = lines.get(key);
+    if (line == null || !line.slowReads.contains(operation)) {
+      return false;
+    }
+    boolean hasPassed = false;
+    for (Sent sent : line.waiting) {
+      if (sent.request.kind() != SimRequest.Kind.GET) {
+        break;
+      }
+      if (sent.operation == operation) {
+        line.waiting.remove(sent);
+        line.waiting.addFirst(sent);
+        return hasPassed;
+      }
+      hasPassed |= !line.slowReads.contains(sent.operation);
+    }
+    return false;
+  }
+
   /** A GET was answered. */
   void read(int key, int operation, long value) {
     Line line = lines.get(key);

@@ -12,6 +12,7 @@ import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.SimRequest;
 import io.apexkv.sim.client.Values;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.ClientPort;
 import io.apexkv.sim.world.ReplicaView;
@@ -296,6 +297,7 @@ final class RawClient extends SimClient implements ClientPort {
     }
     reply.enter(journal, operation, request);
     requests.saw(request, reply);
+    world.exempts(Exemption.OVERTAKEN_GET, reply.served() && order.passesGets(key, operation));
     switch (reply.word()) {
       case VALUE -> {
         order.read(key, operation, reply.value());

@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.plain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,21 @@ class HistoryOraclesTest {
   private final HistoryBuilder history = new HistoryBuilder();
   private final ExactlyOnce exactlyOnce = new ExactlyOnce();
   private final ConnectionOrder order = new ConnectionOrder(KEY);
+
+  @Test
+  void aScanOvertakesAGetButNoWrite() {
+    SimRequest get = request(Kind.GET, SimRequest.ABSENT, SimRequest.ABSENT);
+    order.sent(get, 1);
+    order.sent(get, 2);
+    order.sent(request(Kind.PUT, 10, SimRequest.ABSENT), 3);
+    order.sent(get, 4);
+    order.allowOvertaking(KEY, 2);
+    order.allowOvertaking(KEY, 4);
+    assertTrue(order.passesGets(KEY, 2));
+    order.read(KEY, 2, SimRequest.ABSENT);
+    assertFalse(order.passesGets(KEY, 4));
+    fails(order, () -> order.read(KEY, 4, 10));
+  }
 
   private static void fails(Oracle oracle, Executable act) {
     assertEquals(oracle.name(), assertThrows(Violation.class, act).check());
