@@ -48,7 +48,7 @@ public final class BackupFacts {
   /** Each version of a key takes several records, so they are not counted as keys. */
   static Optional<String> historyLine(BackupFile backup) throws IOException {
     long records = backup.historyItems();
-    return records == 0
+    return records == 0 || keys(backup) == 0
         ? Optional.empty()
         : Optional.of(
             "and all keyspaces with history, in " + Amounts.count(records, "more record"));
@@ -91,10 +91,12 @@ public final class BackupFacts {
   }
 
   /** The summary with the counts of a restored cluster. */
-  static String summary(BackupFile backup, long keys, int groups) {
+  static String summary(BackupFile backup, long keys, int groups) throws IOException {
     return "%s in %s (%s, checksum %s)"
         .formatted(
-            Amounts.count(keys, "key"),
+            keys == 0 && backup.historyItems() > 0
+                ? "all keyspaces with history"
+                : Amounts.count(keys, "key"),
             Amounts.count(groups, "group"),
             Amounts.bytes(backup.bytes()),
             backup.checksum());

@@ -36,6 +36,9 @@ class HistoryEndToEndTest extends LocalClusterFixture {
         directory.resolve("token"), on("old", "user add ada --role app").ended(0).out());
     asAda("old", "PUT app/a 1").ended(0).said("revision 2");
     asAda("old", "PUT other 1").ended(1).said("REFUSED");
+    on("old", "backup", directory.resolve("history.backup").toString())
+        .ended(0)
+        .said("saved all keyspaces with history in 1 group");
     on("old", "cli", "PUT plain 1").ended(0);
 
     String file = directory.resolve("saved.backup").toString();
