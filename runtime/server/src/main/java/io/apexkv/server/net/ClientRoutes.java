@@ -4,9 +4,11 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Pins the clients in a node's process to that node and its peers. Clients can't distinguish a
@@ -25,6 +27,9 @@ public final class ClientRoutes {
 
   /** The address at which each connected peer was dialled; empty if it has dialled this node. */
   private final Map<Integer, String> connected = new HashMap<>();
+
+  /** Addresses that were not listed during this node's move. Their servers may be moving too. */
+  private final Set<String> unlisted = new HashSet<>();
 
   private boolean hasAcceptedPeer;
 
@@ -57,6 +62,9 @@ public final class ClientRoutes {
   private void assign(int server, String address) {
     current.put(server, address);
     owners.put(address, server);
+    if (!locations.allows(address)) {
+      unlisted.add(address);
+    }
   }
 
   synchronized void peerUp(int server, String dialled) {
@@ -90,6 +98,7 @@ public final class ClientRoutes {
     return dialled == null
         ? Optional.empty()
         : Optional.ofNullable(current.get(server))
+            .filter(mapped -> !dialled.isEmpty() || !unlisted.contains(mapped))
             .map(mapped -> dialled.isEmpty() ? mapped : dialled)
             .filter(locations::allows);
   }

@@ -16,6 +16,19 @@ class ClientRoutesTest {
       new ClientRoutes(1, List.of(new Member(1, "x:1"), Member.withoutAddress(2)), locations);
 
   @Test
+  void aPeersOldAddressStaysClosedAfterThisNodeHasMoved() {
+    locations.restrictTo(List.of("x:1", "y:1"));
+    routes.mapChanged(ClusterMap.ofFounders(ORIGINAL, 1));
+    locations.restrictTo(List.of());
+    routes.peerUp(2, "");
+    assertEquals(Optional.empty(), routes.translate("b:1", "local:1"));
+
+    routes.mapChanged(
+        ClusterMap.ofFounders(List.of(new Member(1, "x:1"), new Member(2, "y:1")), 1));
+    assertEquals(Optional.of("y:1"), routes.translate("b:1", "local:1"));
+  }
+
+  @Test
   void aPeerThatHasNotAnnouncedItsMoveDoesNotOpenItsOldAddress() {
     routes.mapChanged(ClusterMap.ofFounders(ORIGINAL, 1));
     routes.peerUp(2, "y:1");
