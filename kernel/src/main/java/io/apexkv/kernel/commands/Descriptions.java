@@ -188,7 +188,7 @@ public final class Descriptions implements CommandHandler {
   /** An address that only the map has is unknown until the map is recovered. */
   private List<Member> addressedMembers() {
     List<Member> members = new ArrayList<>(maps.members());
-    members.removeIf(member -> !member.hasAddress());
+    members.removeIf(member -> !member.hasAddress() || maps.withholds(member.node()));
     return members;
   }
 

@@ -75,6 +75,8 @@ public final class Outbox {
 
   private int[] peers = {};
 
+  private final List<Integer> everConnected = new ArrayList<>();
+
   /** Stands for every other server: it is never up. */
   private final Slot unknown = new Slot(0, true);
 
@@ -120,8 +122,16 @@ public final class Outbox {
     return connected;
   }
 
+  /** Whether the peer has been connected since this node started. */
+  public boolean wasEverUp(int peer) {
+    return everConnected.contains(peer);
+  }
+
   /** A connection to the peer exists, without credit; what was left for an earlier one is void. */
   public void peerUp(int peer) {
+    if (!wasEverUp(peer)) {
+      everConnected.add(peer);
+    }
     if (slotOf(peer) == unknown) {
       slots.add(new Slot(peer, false));
       list();

@@ -153,6 +153,15 @@ public final class MapService {
     return server == null ? "" : server.address();
   }
 
+  /**
+   * Whether clients must not learn a server's address. A node that has moved may be a copy, and a
+   * peer that has never connected may then belong to the original cluster.
+   */
+  public boolean withholds(int server) {
+    ServerRow own = map.server(config.node());
+    return own != null && own.hasMoved() && server != own.id() && !outbox.wasEverUp(server);
+  }
+
   public boolean isConnected(int server) {
     return outbox.isUp(server);
   }

@@ -40,6 +40,23 @@ public final class ClusterDiscovery {
           : null;
     }
 
+    private List<ClusterDescription.Member> withheld() {
+      ClusterDescription described = description();
+      return described == null || map == null
+          ? List.of()
+          : WithheldServers.of(described, map.map());
+    }
+
+    /** Whether the other node has neither connected to this node nor learned of its move. */
+    private boolean hasLeftBehind(Probed other) {
+      ServerRow ours = map == null ? null : map.map().server(id);
+      ServerRow theirs = other.map == null ? null : other.map.map().server(id);
+      return ours != null
+          && theirs != null
+          && !ours.address().equals(theirs.address())
+          && withheld().stream().anyMatch(member -> member.node() == other.id);
+    }
+
     private ClusterAffiliation affiliation(ClusterDescription described) {
       return map == null
           ? ClusterAffiliation.of(address, described)
@@ -111,12 +128,16 @@ public final class ClusterDiscovery {
     return this;
   }
 
-  /** Adds the members that the first node names. */
+  /** Adds the members that the first node names or withholds. */
   public ClusterDiscovery askMembers() {
     Map<Integer, String> members = new TreeMap<>();
-    descriptions().stream()
+    nodes().stream()
+        .filter(node -> node.description() != null)
         .limit(1)
-        .flatMap(first -> first.members().stream())
+        .flatMap(
+            first ->
+                Stream.concat(
+                    descriptions().getFirst().members().stream(), first.withheld().stream()))
         .forEach(member -> members.put(member.node(), member.address()));
     return ask(members);
   }
@@ -133,6 +154,10 @@ public final class ClusterDiscovery {
         && ((clusterId != null && !clusterId.equals(ClusterAffiliation.idOf(described)))
             || (reference != null && reference.differsFrom(node.affiliation(described))))) {
       return new Probed(id, node.address, new Answer.Foreign(described), null);
+    }
+    if (nodes.values().stream().anyMatch(known -> known.hasLeftBehind(node))) {
+      // It may be in the original of a partial copy, so it counts as down.
+      return new Probed(id, node.address, new Answer.Refused(), null);
     }
     return new Probed(id, node.address, node.answer, node.map);
   }

@@ -1,12 +1,16 @@
 package io.apexkv.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.admin.MapClient;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.core.ClusterDescription.Member;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.node.MetadataFiles;
 import java.io.IOException;
@@ -18,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -49,6 +54,68 @@ class CopiedDirectoryTest {
           "runs another cluster", second.members(stopped.address() + "," + running.address()));
       ApexNodeTest.assertRefused("can't be merged", second);
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aPartialCopyLeadsNoClientToTheMissingMember() throws Exception {
+    List<String> free = freeAddresses(5);
+    List<String> old = free.subList(0, 3);
+    List<String> moved = free.subList(3, 5);
+    List<ApexNode> first = start("data", old);
+    first.getFirst().client().put("k", "original");
+    first.forEach(ApexNode::close);
+    // The missing member is the first, which no founder dials.
+    for (int i = 0; i < 2; i++) {
+      copy(directory.resolve("data" + (i + 1)), directory.resolve("copy" + i));
+    }
+    List<ApexNode> copies = start("copy", moved);
+    for (ApexNode copy : copies) {
+      while (!copy.client().describe(copy.address()).members().stream()
+          .map(Member::address)
+          .toList()
+          .containsAll(moved)) {
+        Thread.sleep(10);
+      }
+    }
+    List<ApexNode> originals = start("data", old);
+    try (ApexClient remote = ApexClient.connect(moved.getFirst())) {
+      remote.put("k", "copy");
+      ClusterDiscovery found =
+          new ClusterDiscovery(Duration.ofSeconds(30)).askSeeds(moved.subList(0, 1)).askMembers();
+      copies.forEach(ApexNode::close);
+      assertAll(
+          () -> assertThrows(ApexException.class, () -> remote.put("k", "stray")),
+          () -> assertEquals(Optional.of("original"), originals.getFirst().client().get("k")),
+          () -> assertEquals(Set.of(2, 3), found.answering().keySet()),
+          () -> assertEquals(old.getFirst(), found.nodes().get(1).address()));
+    } finally {
+      copies.forEach(ApexNode::close);
+      originals.forEach(ApexNode::close);
+    }
+  }
+
+  private List<ApexNode> start(String name, List<String> members) {
+    return AdminClient.fanOut(
+        members,
+        at ->
+            ApexNode.builder(directory.resolve(name + members.indexOf(at)))
+                .address(at)
+                .members(String.join(",", members))
+                .start());
+  }
+
+  private static List<String> freeAddresses(int count) throws IOException {
+    List<String> addresses = new ArrayList<>();
+    while (addresses.size() < count) {
+      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        String address = "127.0.0.1:" + free.getLocalPort();
+        if (!addresses.contains(address)) {
+          addresses.add(address);
+        }
+      }
+    }
+    return addresses;
   }
 
   private static void copy(Path source, Path target) throws IOException {
@@ -89,15 +156,7 @@ class CopiedDirectoryTest {
   @Tag("long")
   @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs a second loopback address")
   void threeCopiesThatKeepTheirAddressesStopWhenTheOriginalsReturn() throws Exception {
-    List<String> addresses = new ArrayList<>();
-    while (addresses.size() < 3) {
-      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        String address = "127.0.0.1:" + free.getLocalPort();
-        if (!addresses.contains(address)) {
-          addresses.add(address);
-        }
-      }
-    }
+    List<String> addresses = freeAddresses(3);
     BiFunction<String, String, ApexNodeBuilder> member =
         (name, at) ->
             ApexNode.builder(directory.resolve(name + at))

@@ -12,8 +12,11 @@ import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -111,6 +114,7 @@ final class ClusterSurvey {
   }
 
   private ObjectNode askAll() {
+    Optional<ClusterDescription> description = own();
     List<Member> members = members();
     List<ClusterDescription> answers = describeAll(members);
     if (lag.update(System.nanoTime(), answers)) {
@@ -120,7 +124,10 @@ final class ClusterSurvey {
     }
     ObjectNode all = node.identity();
     ArrayNode nodes = all.putArray("nodes");
-    for (Member member : members) {
+    Set<Member> listed = new TreeSet<>(Comparator.comparingInt(Member::node));
+    listed.addAll(members);
+    description.map(node::withheld).ifPresent(listed::addAll);
+    for (Member member : listed) {
       ObjectNode one =
           nodes.addObject().put("node", member.node()).put("address", member.address());
       answers.stream()

@@ -58,7 +58,8 @@ final class NodeScrape {
     scrape.tls(node.settings().tls());
     scrape.certificates(node.certificates());
     scrape.logins(node.logins());
-    description.ifPresent(scrape::state);
+    description.ifPresent(
+        told -> scrape.state(told, told.members().size() + node.withheld(told).size()));
     description.map(ClusterDescription::groups).ifPresent(scrape::groups);
     if (description.isPresent()) {
       keyspaces.own().ifPresent(state -> new KeyspaceScrape(state, scrape.metrics).collect());
@@ -220,12 +221,12 @@ final class NodeScrape {
         "disk_free_bytes", "What the node may still write there.", directory.getUsableSpace());
   }
 
-  private void state(ClusterDescription told) {
+  private void state(ClusterDescription told, int servers) {
     metrics.gauge(
         "serving",
         "1 if the node neither recovers nor stops.",
         told.state() == ClusterDescription.State.SERVING ? 1 : 0);
-    metrics.gauge("servers", "Servers in this node's map of the cluster.", told.members().size());
+    metrics.gauge("servers", "Servers in this node's map of the cluster.", servers);
     metrics.gauge("log_bytes", "Size of the log on disk.", told.logBytes());
     metrics.gauge("snapshot_bytes", "Size of the snapshots on disk.", told.snapshotBytes());
     metrics.gauge(

@@ -2,7 +2,9 @@ package io.apexkv.http;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.WithheldServers;
 import io.apexkv.client.AddressTranslator;
+import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.server.access.AuthState;
@@ -70,6 +72,13 @@ public record ServedNode(
   /** A client of this node or a peer, with this node's credentials. */
   AdminClient admin(String address) {
     return new AdminClient(dialer(), address, ClusterSurvey.PATIENCE);
+  }
+
+  /** The members that this node's description omits. */
+  List<Member> withheld(ClusterDescription own) {
+    return WithheldServers.of(own, admin(localAddress())).stream()
+        .map(one -> new Member(one.node(), one.address()))
+        .toList();
   }
 
   /** Where this process reaches these servers, by id. */

@@ -2,6 +2,7 @@ package io.apexkv.admin.bootstrap;
 
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.WithheldServers;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
@@ -376,6 +377,7 @@ public final class AddressAnnouncer {
     Set<String> addresses = new LinkedHashSet<>(Set.of(local));
     if (!isConfined) {
       self.members().forEach(member -> addresses.add(member.address()));
+      WithheldServers.of(self, map).forEach(member -> addresses.add(member.address()));
     }
     addresses.addAll(peers());
     MapChange change = new MapChange.Move(settings.node(), advertised);

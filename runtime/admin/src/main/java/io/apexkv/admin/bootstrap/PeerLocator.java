@@ -3,6 +3,7 @@ package io.apexkv.admin.bootstrap;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.WithheldServers;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.base.Nullable;
@@ -11,6 +12,7 @@ import io.apexkv.server.net.PeerLocations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Finds peers that have moved, before the cluster map has their addresses.
@@ -52,7 +54,7 @@ record PeerLocator(NodeDialer dialer, String local, List<String> seeds) {
 
   private boolean knowsLeaderAndPeers(ClusterDescription self, MapReport report) {
     return report.mapLeader() != 0
-        && self.members().stream()
+        && Stream.concat(self.members().stream(), WithheldServers.of(self, report.map()).stream())
             .filter(one -> one.node() != self.node())
             .allMatch(
                 one -> seeds.contains(one.address()) || report.connected().contains(one.node()));

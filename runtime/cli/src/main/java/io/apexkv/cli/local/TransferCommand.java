@@ -2,6 +2,7 @@ package io.apexkv.cli.local;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.WithheldServers;
 import io.apexkv.cli.local.LeaderMoves.Move;
 import io.apexkv.cli.status.ClusterCommand;
 import io.apexkv.cli.status.ClusterView;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -73,9 +75,18 @@ public final class TransferCommand extends ClusterCommand {
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
     Reachable nodes = servers.reach(dir);
     ClusterDescription cluster = describe(nodes.addresses().getFirst());
-    int target = target(cluster);
+    var withheld =
+        WithheldServers.of(
+            cluster,
+            AdminClient.of(nodes.addresses().getFirst(), Duration.ofSeconds(timeoutSeconds)));
+    List<Integer> members =
+        Stream.concat(cluster.members().stream(), withheld.stream())
+            .map(ClusterDescription.Member::node)
+            .sorted()
+            .toList();
+    int target = target(members);
     ClusterView view = ClusterView.of(nodes.addresses());
-    Quorums quorums = new Quorums(cluster.members().size(), view == null ? null : view.map());
+    Quorums quorums = new Quorums(members.size(), view == null ? null : view.map());
     List<Move> moves =
         new LeaderMoves(
                 withVoteOf(target, quorums, chosen(cluster)),
@@ -157,8 +168,7 @@ public final class TransferCommand extends ClusterCommand {
     return possible;
   }
 
-  private int target(ClusterDescription cluster) {
-    List<Integer> nodes = cluster.members().stream().map(ClusterDescription.Member::node).toList();
+  private int target(List<Integer> nodes) {
     if (to != null && !nodes.contains(to)) {
       throw new UserMistake(
           "there is no node " + to + "; the cluster has " + Amounts.numbered("node", nodes) + ".",

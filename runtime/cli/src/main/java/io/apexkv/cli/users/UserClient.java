@@ -4,6 +4,7 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
+import io.apexkv.admin.WithheldServers;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -45,6 +46,10 @@ public final class UserClient {
   }
 
   private final List<ClusterDescription.Member> members;
+
+  /** Never contacted, so they confirm no change. */
+  private final List<ClusterDescription.Member> withheld;
+
   private final ClusterClient cluster;
 
   /**
@@ -55,6 +60,7 @@ public final class UserClient {
     ClusterDescription description = describe();
     cluster.useMembers(description);
     members = description.members();
+    withheld = WithheldServers.of(description, AdminClient.of(cluster.address(), READ_TIMEOUT));
   }
 
   private ClusterDescription describe() {
@@ -190,7 +196,7 @@ public final class UserClient {
         throw lockedOut("is");
       }
       if (lagging.isEmpty() || isOver) {
-        return lagging;
+        return Stream.concat(lagging.stream(), withheld.stream()).toList();
       }
       LockSupport.parkNanos(ClusterClient.RETRY_PAUSE.toNanos());
     }

@@ -4,6 +4,7 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.WithheldServers;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClusterDescription;
@@ -161,6 +162,14 @@ public final class LocalMember implements AutoCloseable {
         .filter(group -> group.group() == RevisionKeys.GROUP)
         .findAny()
         .orElseThrow();
+  }
+
+  /** A member's client URLs; none while the node withholds that server's address from clients. */
+  public List<String> clientUrlsOf(ClusterMember member) {
+    boolean isWithheld =
+        WithheldServers.of(description, report.map()).stream()
+            .anyMatch(server -> server.node() == member.server());
+    return isWithheld ? List.of() : member.clientUrls();
   }
 
   public boolean isLeader() {

@@ -193,7 +193,7 @@ final class MemberService {
         .setID(member.id())
         .setName(member.name())
         .addPeerURLs(member.peerUrl())
-        .addAllClientURLs(member.clientUrls())
+        .addAllClientURLs(local.clientUrlsOf(member))
         .setIsLearner(isLearner(member))
         .build();
   }
