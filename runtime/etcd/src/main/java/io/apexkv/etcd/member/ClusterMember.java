@@ -29,6 +29,11 @@ public record ClusterMember(
     return peerUrl.substring(peerUrl.indexOf("//") + 2);
   }
 
+  /** The client URLs with port 0. Without any URL, a health check would skip the member. */
+  List<String> unreachableClientUrls() {
+    return clientUrls.stream().map(url -> url.replaceFirst("(:\\d+)?/?$", ":0")).toList();
+  }
+
   boolean isRemoved() {
     return state == State.LEAVING || state == State.STOPPING;
   }

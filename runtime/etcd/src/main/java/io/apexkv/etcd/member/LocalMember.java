@@ -164,12 +164,12 @@ public final class LocalMember implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** A member's client URLs; none while the node withholds that server's address from clients. */
+  /** A member's client URLs; unreachable while the node withholds that server's address. */
   public List<String> clientUrlsOf(ClusterMember member) {
     boolean isWithheld =
         WithheldServers.of(description, report.map()).stream()
             .anyMatch(server -> server.node() == member.server());
-    return isWithheld ? List.of() : member.clientUrls();
+    return isWithheld ? member.unreachableClientUrls() : member.clientUrls();
   }
 
   public boolean isLeader() {

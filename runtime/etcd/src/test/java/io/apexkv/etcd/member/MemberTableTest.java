@@ -115,4 +115,11 @@ class MemberTableTest {
       assertEquals(row, ClusterMember.decode(row.encode()));
     }
   }
+
+  @Test
+  void aWithheldMemberKeepsItsHostsButNoPort() {
+    ClusterMember member =
+        ClusterMember.decode("1 1 VOTER a http://a:2380 http://a:2379,https://[::1]:2379/");
+    assertEquals(List.of("http://a:0", "https://[::1]:0"), member.unreachableClientUrls());
+  }
 }
