@@ -11,12 +11,12 @@ import io.apexkv.kernel.wire.ClusterLevel;
 public record Compatibility(int heldLevel, boolean oldClients) {
 
   /**
-   * The level of this program. Level 3 is released and frozen. Add 1 when servers begin to write
-   * what older ones can't read. A node reads its log before it has the map. So a level with new
-   * kinds of entries must also raise the disk format's version, before it logs the first one.
-   * {@link io.apexkv.kernel.wire.FeatureGate} lists what each level adds.
+   * The level of this program. Level 3 is released and frozen. Add 1 to a released level when
+   * servers begin to write what older ones can't read. A node reads its log before it has the map.
+   * So a level with new kinds of entries must also raise the disk format's version, before it logs
+   * the first one. {@link io.apexkv.kernel.wire.FeatureGate} lists what each level adds.
    */
-  public static final int PROGRAM_LEVEL = ClusterLevel.THREE;
+  public static final int PROGRAM_LEVEL = ClusterLevel.FOUR;
 
   /** No cap on the cluster level, and no support for old clients. */
   public static final Compatibility DEFAULT = new Compatibility(Integer.MAX_VALUE, false);

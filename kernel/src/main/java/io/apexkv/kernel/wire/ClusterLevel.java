@@ -12,5 +12,8 @@ public final class ClusterLevel {
   /** The level of disk format 6. */
   public static final int THREE = 3;
 
+  /** The level of disk format 7. */
+  public static final int FOUR = 4;
+
   private ClusterLevel() {}
 }

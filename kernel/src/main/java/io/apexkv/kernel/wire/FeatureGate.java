@@ -63,7 +63,11 @@ public enum FeatureGate {
       3,
       Source.DURABLE_SUPERBLOCK,
       "SSTables have indirect indexes for long keys, and save what range repair needs."),
-  LOG_FILE_GAPS(3, Source.DURABLE_SUPERBLOCK, "Any spare log file can be deleted to free space.");
+  LOG_FILE_GAPS(3, Source.DURABLE_SUPERBLOCK, "Any spare log file can be deleted to free space."),
+
+  DISK_FORMAT_7(4, Source.SUPERBLOCK, "Disk format 7."),
+  CROSS_PARTITION_READS(4, Source.MAP, "Reads across partitions take no locks and no log entries."),
+  RELAYS(4, Source.MAP, "Servers without a working link communicate through a third server.");
 
   /** Whose level opens a gate on a node. The superblock follows the map, so tools ask the map. */
   public enum Source {

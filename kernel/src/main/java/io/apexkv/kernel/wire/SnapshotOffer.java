@@ -118,7 +118,7 @@ public final class SnapshotOffer {
     long versionOffset = versionOffset(buffer, body, length, configuration);
     int level = level(buffer, body, length, configuration);
     return versionOffset >= 0
-        && level <= ClusterLevel.THREE
+        && level <= ClusterLevel.FOUR
         && length == bytes(configuration, level)
         && configuration.index() <= index(buffer, body)
         && sequence(buffer, body) > 0

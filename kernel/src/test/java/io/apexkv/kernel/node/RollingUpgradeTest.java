@@ -61,6 +61,24 @@ final class RollingUpgradeTest {
   }
 
   @Test
+  void aClusterHeldAtLevelThreeCanBeDowngraded() {
+    cluster.server(2).compatibility = new Compatibility(3, false);
+    for (int node = 1; node <= 3; node++) {
+      start(node, 4);
+    }
+    start(1, 3);
+    assertLevel(3);
+    assertEquals(Superblock.VERSION_AT_LEVEL_3, diskFormat(1));
+
+    cluster.server(2).compatibility = Compatibility.DEFAULT;
+    start(2, 4);
+    start(1, 4);
+    assertLevel(4);
+    start(1, 4);
+    assertEquals(Superblock.VERSION_AT_LEVEL_4, diskFormat(1));
+  }
+
+  @Test
   void oneServerHoldsLevelTwoAndItsDiskFormat() {
     cluster.server(2).compatibility = new Compatibility(2, false);
     for (int node = 1; node <= 3; node++) {

@@ -123,6 +123,9 @@ public record Superblock(
   /** A flag: the files may also hold what level 3 adds. Implies {@link #AT_LEVEL_2}. */
   private static final int AT_LEVEL_3 = 256;
 
+  /** A flag: the same for level 4. Implies {@link #AT_LEVEL_3}. */
+  private static final int AT_LEVEL_4 = 32_768;
+
   /** A flag: the last boot has kept the directory's bits in its id. A release clears it. */
   static final int KEEPS_BITS = 32;
 
@@ -164,8 +167,11 @@ public record Superblock(
   /** The version from level 2 of the cluster on. */
   public static final int VERSION_AT_LEVEL_2 = 5;
 
-  /** The version from level 3 on, and the newest that this program reads. */
+  /** The version from level 3 on. */
   public static final int VERSION_AT_LEVEL_3 = 6;
+
+  /** The version from level 4 on, and the newest that this program reads. */
+  public static final int VERSION_AT_LEVEL_4 = 7;
 
   /** Magic number, version and length: what a copy has in every version. */
   static final int VERSIONED_BYTES = 12;
@@ -238,16 +244,25 @@ public record Superblock(
 
   /** The highest cluster level whose formats the files may hold. Level 1 has none of its own. */
   public int level() {
+    if (has(AT_LEVEL_4)) {
+      return ClusterLevel.FOUR;
+    }
     return has(AT_LEVEL_3) ? ClusterLevel.THREE : has(AT_LEVEL_2) ? ClusterLevel.TWO : 0;
   }
 
-  /** A copy that allows the formats of level 2 or 3. */
+  /** A copy that allows the formats of level 2 or higher. */
   Superblock raisedTo(int level) {
-    return with(AT_LEVEL_2 | (level >= ClusterLevel.THREE ? AT_LEVEL_3 : 0));
+    return with(
+        AT_LEVEL_2
+            | (level >= ClusterLevel.THREE ? AT_LEVEL_3 : 0)
+            | (level >= ClusterLevel.FOUR ? AT_LEVEL_4 : 0));
   }
 
   /** The lowest version of the format that has all of this content. */
   public int version() {
+    if (has(AT_LEVEL_4)) {
+      return VERSION_AT_LEVEL_4;
+    }
     if (has(AT_LEVEL_2)) {
       return has(AT_LEVEL_3) ? VERSION_AT_LEVEL_3 : VERSION_AT_LEVEL_2;
     }
@@ -338,7 +353,7 @@ public record Superblock(
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
     int restored = RESTORED | RESTORED_KEYSPACES | RESTORED_USERS;
-    int levels = AT_LEVEL_2 | AT_LEVEL_3;
+    int levels = AT_LEVEL_2 | AT_LEVEL_3 | AT_LEVEL_4;
     int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | levels | HAS_USERS | restored;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
     return known.with(newBootCounter, doubt | unsafe | (flags & kept));
@@ -531,7 +546,7 @@ public record Superblock(
         cluster,
         buffer.getLong(offset + 40),
         buffer.getLong(offset + 48),
-        buffer.getShort(offset + 6),
+        buffer.getShort(offset + 6) & 0xFFFF,
         buffer.getInt(offset + 56),
         buffer.getInt(offset + 60),
         new LogFiles(buffer.getLong(offset + 64), segments, files),

@@ -123,7 +123,7 @@ public final class PlanMutator {
 
   private static int percent(SwarmOption option) {
     return switch (option) {
-      case LEVEL_2, LEVEL_3 -> 94; // most of the kernel needs them
+      case LEVEL_2, LEVEL_3, LEVEL_4 -> 94; // most of the kernel needs them
       case TABLES -> 55; // doubles the cost of a run
       case CROSS_PARTITION -> 40; // plans with one group ignore it
       case COST -> 0; // its probes ignore the plan's faults

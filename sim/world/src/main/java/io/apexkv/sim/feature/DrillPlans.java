@@ -31,10 +31,10 @@ public final class DrillPlans {
 
   private DrillPlans() {}
 
-  /** A cluster at level 3, with small limits and ample memory. */
+  /** A cluster at level 4, with small limits and ample memory. */
   public static Cluster cluster(int nodes, int groups, long electionNanos) {
     Timing timing = new Timing(electionNanos, electionNanos / 5);
-    return new Cluster(nodes, groups, timing, LIMITS, 64 << 10, 1024).withLevel(ClusterLevel.THREE);
+    return new Cluster(nodes, groups, timing, LIMITS, 64 << 10, 1024).withLevel(ClusterLevel.FOUR);
   }
 
   /** An endless plan, in which links and disks take at most half a millisecond. */

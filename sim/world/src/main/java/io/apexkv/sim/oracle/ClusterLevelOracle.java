@@ -67,13 +67,14 @@ public final class ClusterLevelOracle extends Oracle implements WorldObserver {
       throw violation("node " + node.id() + " parks entries below level 2");
     }
     if (file.kind() == FileId.Kind.SUPERBLOCK
-        && !FeatureGate.DISK_FORMAT_6.isOpenAt(allowedLevel())) {
+        && !FeatureGate.DISK_FORMAT_7.isOpenAt(allowedLevel())) {
       node.disk().read(file, offset + VERSION_AT, version, 0, Short.BYTES);
       int format = version.getShort(0);
       int level =
           switch (format) {
             case Superblock.VERSION_AT_LEVEL_2 -> FeatureGate.DISK_FORMAT_5.level();
             case Superblock.VERSION_AT_LEVEL_3 -> FeatureGate.DISK_FORMAT_6.level();
+            case Superblock.VERSION_AT_LEVEL_4 -> FeatureGate.DISK_FORMAT_7.level();
             default -> 0;
           };
       if (level > allowed) {

@@ -12,12 +12,17 @@ public final class Exclusions {
       // An upgrade is a way of reaching level 2.
       case UPGRADE -> swarm.has(SwarmOption.LEVEL_2);
       case LEVEL_3 -> swarm.has(SwarmOption.LEVEL_2);
+      case LEVEL_4 -> swarm.has(SwarmOption.LEVEL_3);
       // Entries of level 2 may do unbounded work.
       case COST -> swarm.has(SwarmOption.LEVEL_3);
       // Level 2 has no such entry.
       case SALVAGE, CROSS_PARTITION -> swarm.has(SwarmOption.LEVEL_3);
       // A run has one upgrade.
       case UPGRADE_TO_3 -> swarm.has(SwarmOption.LEVEL_3) && !swarm.has(SwarmOption.UPGRADE);
+      case UPGRADE_TO_4 ->
+          swarm.has(SwarmOption.LEVEL_4)
+              && !swarm.has(SwarmOption.UPGRADE)
+              && !swarm.has(SwarmOption.UPGRADE_TO_3);
       // Older releases support neither SSTables, leader leases nor MVCC.
       case TABLES, READ_LEASES, HISTORY -> swarm.has(SwarmOption.LEVEL_2);
       // At level 2 a refounding gives some keys new versions, which no check of transactions,

@@ -44,6 +44,7 @@ final class Focus {
 
   Focus() {
     always(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3);
+    options.put(SwarmOption.LEVEL_4, SwarmOption.LEVEL_4.percent());
     options.put(SwarmOption.TINY_KNOBS, 90);
     often(SwarmOption.TABLES);
     sometimes(SwarmOption.READ_LEASES);

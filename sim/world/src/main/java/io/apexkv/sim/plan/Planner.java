@@ -126,7 +126,9 @@ public final class Planner {
     if (recipe.has(SwarmOption.LEVEL_2)) {
       cluster =
           cluster.withLevel(
-              recipe.has(SwarmOption.LEVEL_3) ? ClusterLevel.THREE : ClusterLevel.TWO);
+              recipe.has(SwarmOption.LEVEL_4)
+                  ? ClusterLevel.FOUR
+                  : recipe.has(SwarmOption.LEVEL_3) ? ClusterLevel.THREE : ClusterLevel.TWO);
       // The level is in the map, and the map is a value.
       int valueBytes = Math.max(MAP_BYTES, cluster.limits().maxValueBytes());
       cluster = cluster.with(cluster.limits().but().maxValueBytes(valueBytes).build());
@@ -166,10 +168,10 @@ public final class Planner {
         new FaultPlanner(prng, cluster, clients, safetyNanos, intensity).plan(kind, faults);
       }
     }
-    if (recipe.has(SwarmOption.UPGRADE_TO_3)) {
+    if (recipe.has(SwarmOption.UPGRADE_TO_3) || recipe.has(SwarmOption.UPGRADE_TO_4)) {
+      int held = recipe.has(SwarmOption.UPGRADE_TO_3) ? ClusterLevel.TWO : ClusterLevel.THREE;
       faults.replaceAll(
-          fault ->
-              fault.kind() == FaultKind.UPGRADE ? fault.withMagnitude(ClusterLevel.TWO) : fault);
+          fault -> fault.kind() == FaultKind.UPGRADE ? fault.withMagnitude(held) : fault);
     }
     faults =
         new FaultWaves(section(schedule, 8), cluster, intensity)

@@ -141,7 +141,7 @@ public enum Profile {
   CROSS_PARTITION(
       new Focus()
           .always(SwarmOption.CROSS_PARTITION)
-          .sometimes(FULL_MEMORY)
+          .sometimes(FULL_MEMORY, SwarmOption.UPGRADE_TO_4)
           .groups(2, 3)
           .faults(DROP, DELAY, DUPLICATE, ONE_WAY_PARTITION, TRANSFER, DEPOSE, RESTORE)
           .steps(TXN_PREPARE, TXN_COMMIT, TXN_CLEANUP, REPLICATING)),

@@ -81,7 +81,9 @@ public record SwarmConfig(long seed, List<SwarmOption> wanted, PlanOverrides ove
   }
 
   boolean upgrades() {
-    return has(SwarmOption.UPGRADE) || has(SwarmOption.UPGRADE_TO_3);
+    return has(SwarmOption.UPGRADE)
+        || has(SwarmOption.UPGRADE_TO_3)
+        || has(SwarmOption.UPGRADE_TO_4);
   }
 
   boolean hasFewChunks() {

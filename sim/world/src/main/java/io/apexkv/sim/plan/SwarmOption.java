@@ -53,7 +53,11 @@ public enum SwarmOption {
   /** An operator gives up keys that have no intact copy. */
   SALVAGE(15),
   /** Transactions across partitions, if the plan has several groups. */
-  CROSS_PARTITION(30);
+  CROSS_PARTITION(30),
+  /** The cluster also reaches level 4. Otherwise it is held at level 3. */
+  LEVEL_4(85),
+  /** The cluster starts at level 3, and reaches level 4 under load, after a rolling restart. */
+  UPGRADE_TO_4(12);
 
   private final int percent;
 

@@ -47,7 +47,7 @@ record Magnitudes(int least, int most, String unit) {
       case DEPOSE, CRASH_ELECTING -> new Magnitudes(0, Integer.MAX_VALUE, "microseconds");
       case CLIENT_PARTITION, CONNECTION_RESET, CRASH_WRITING, STOP, SWIZZLE, RING -> NONE;
       case DISK_FULL -> new Magnitudes(0, Integer.MAX_VALUE, "the size of the disk in KiB, or 0");
-      case UPGRADE -> new Magnitudes(0, ClusterLevel.TWO, "the level before the upgrade");
+      case UPGRADE -> new Magnitudes(0, ClusterLevel.THREE, "the level before the upgrade");
       case UNEVEN_MEMORY, TRANSFER, DAMAGE, GROUP_CUT, ALTER -> NONE;
       case RESTORE, LEAVE, DESTROY, REPLACE, WIPE, REFOUND -> NONE;
       case JOIN, ZONE -> new Magnitudes(0, 9, "the number of a zone, or 0");

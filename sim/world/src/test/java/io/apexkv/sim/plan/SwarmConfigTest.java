@@ -29,7 +29,9 @@ class SwarmConfigTest {
         Predicate<SwarmConfig> hasBoth = recipe -> recipe.has(one) && recipe.has(other);
         SwarmConfig min = SwarmConfig.of(1, one, other);
         assertEquals(
-            hasBoth.test(min) || hasBoth.test(min.with(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3)),
+            hasBoth.test(min)
+                || hasBoth.test(
+                    min.with(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3, SwarmOption.LEVEL_4)),
             RECIPES.stream().anyMatch(hasBoth),
             one + " and " + other);
       }

@@ -48,7 +48,7 @@ class SabotagedRunTest {
 
   @Test
   void aDiskRisesInAHeldCluster() {
-    assertFails(calm(), Sabotage.NOT_HELD, "held-level", "writes disk format 6");
+    assertFails(calm(), Sabotage.NOT_HELD, "held-level", "writes disk format 7");
   }
 
   @Test
@@ -60,7 +60,7 @@ class SabotagedRunTest {
         plan.withFaults(List.of(upgrade), FaultKind.UPGRADE),
         Sabotage.NOT_HELD,
         "held-level",
-        "writes disk format 6");
+        "writes disk format 7");
   }
 
   @Test
@@ -71,7 +71,7 @@ class SabotagedRunTest {
             .withFaults(List.of(upgrade), FaultKind.UPGRADE),
         Sabotage.NOT_HELD,
         "held-level",
-        "writes disk format 6");
+        "writes disk format 7");
   }
 
   @Test

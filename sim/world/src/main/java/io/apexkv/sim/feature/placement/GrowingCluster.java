@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A cluster of three founders at level 3, which servers join. It has no faults of its own. */
+/** A cluster of three founders at level 4, which servers join. It has no faults of its own. */
 final class GrowingCluster {
 
   static final int FOUNDERS = 3;
