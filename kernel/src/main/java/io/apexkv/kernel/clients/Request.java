@@ -9,7 +9,7 @@ import io.apexkv.kernel.wire.ErrorCause;
  */
 public final class Request {
 
-  /** The {@link #keyHash} of a read that may see any key of its group. */
+  /** The {@link #keyHash} of a request that may read or change any key of its group. */
   public static final long ALL_KEYS = Long.MIN_VALUE;
 
   /** The connection's id (above 0), or minus the node id of the peer that forwarded it. */

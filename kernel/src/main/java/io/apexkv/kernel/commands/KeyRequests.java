@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
@@ -414,8 +415,25 @@ public final class KeyRequests implements CommandHandler {
     int keyLength = isTransaction ? transaction.clauses().keyLength(0) : operation.keyLength();
     // With one partition, the hash only identifies related forwarded requests.
     boolean matters = placement.partitions() > 1 || request.ordered();
-    request.keyHash = matters ? Placement.hash(frame, key, keyLength) : 0;
-    return placement.groupOf(request.keyHash);
+    long hash = matters ? Placement.hash(frame, key, keyLength) : 0;
+    boolean hasOtherKeys =
+        request.command == ClientCommand.LONG_TXN
+            || (isTransaction && request.ordered() && hasOtherKeys(transaction.clauses()));
+    request.keyHash = hasOtherKeys ? Request.ALL_KEYS : hash;
+    return placement.groupOf(hash);
+  }
+
+  /** Whether a transaction may change another key than its first, also through a lease. */
+  private static boolean hasOtherKeys(Clauses clauses) {
+    ByteBuffer frame = clauses.buffer();
+    for (int i = 1; i < clauses.count(); i++) {
+      if (clauses.keyLength(i) != clauses.keyLength(0)
+          || !Bytes.equal(
+              frame, clauses.keyOffset(i), frame, clauses.keyOffset(0), clauses.keyLength(0))) {
+        return true;
+      }
+    }
+    return clauses.needsOnePartition();
   }
 
   private MemoryDemand growthOfOperation() {

@@ -18,7 +18,8 @@ import java.util.ArrayDeque;
  *                              a deposed leader never leads again in that term
  *   another write              no: it may have been applied
  *   a read                     yes, unless its connection has sent such a write to the same key
- *                              behind it: the read must not see that. For a SCAN, every key counts
+ *                              behind it: the read must not see that. A request with several keys
+ *                              counts for every key
  * </pre>
  */
 final class ForwardLine {
@@ -135,19 +136,26 @@ final class ForwardLine {
       refuseBehindRefusedWrites();
     }
     LongLongMap written = new LongLongMap(0);
+    LongLongMap multiKeyWriters = new LongLongMap(0);
     for (int left = sent.size(); left > 0; left--) {
       ForwardedRequest last = sent.removeLast();
       long place = place(last.request.origin, last.request.keyHash);
       if (last.mayBeApplied()) {
         written.put(place, 1);
         written.put(place(last.request.origin, Request.ALL_KEYS), 1);
+        if (last.request.keyHash == Request.ALL_KEYS) {
+          multiKeyWriters.put(last.request.origin, 1);
+        }
       }
       if (!all && (!(last.read && last.refused) || staying-- > 0)) {
         sent.addFirst(last); // it stays: in the end all of these stand as they stood
         continue;
       }
       underWay.remove(last.number);
-      if (last.answered || last.frame == KeptFrames.NONE || written.containsKey(place)) {
+      if (last.answered
+          || last.frame == KeptFrames.NONE
+          || written.containsKey(place)
+          || multiKeyWriters.containsKey(last.request.origin)) {
         lost.addFirst(last);
       } else {
         last.waits();
