@@ -550,7 +550,7 @@ public final class Group {
     } else {
       replication.refused(from, index, hintTerm);
     }
-    Invariants.matches(from.progress, log);
+    Invariants.matches(from, log);
     stepped();
   }
 

@@ -57,7 +57,12 @@ final class Invariants {
   }
 
   /** What a leader knows of a follower is within its own log. */
-  static void matches(Progress progress, RaftLog log) {
+  static void matches(Replica follower, RaftLog log) {
+    Progress progress = follower.progress;
+    Check.that(
+        follower.heldIndex <= progress.matchIndex(),
+        "only acknowledgements of this term and boot count for a commit",
+        follower.heldIndex);
     Check.that(
         progress.matchIndex() <= log.lastIndex(),
         "what matches is in the leader's log",

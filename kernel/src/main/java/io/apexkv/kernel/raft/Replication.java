@@ -63,6 +63,7 @@ final class Replication {
       follower.diskLevel = RoomLevel.ENOUGH;
       follower.memoryLevel = RoomLevel.ENOUGH;
       follower.heardNanos = nowNanos; // an elected leader has just been heard by a majority
+      Invariants.matches(follower, log);
     }
   }
 

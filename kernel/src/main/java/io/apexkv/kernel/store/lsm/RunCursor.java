@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
@@ -223,6 +224,11 @@ final class RunCursor extends TableSearch {
       }
     }
     if (hasItem()) {
+      item.set(copy.buffer(), itemOffsets[0]);
+      ByteBuffer firstKey = table().firstKey();
+      Check.that(
+          item.compareKey(firstKey, 0, firstKey.capacity()) >= 0,
+          "a scan reads only the live part of a table");
       point();
       end();
     } else {

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SavedSession;
@@ -147,6 +148,7 @@ final class SnapshotLoad {
   private boolean isCleared() {
     state.sessions().clear();
     state.sessions().setPendingTtlReset(PendingTtlReset.NONE);
+    Check.that(state.sessions().digest() == 0, "a load keeps nothing of the old session table");
     return state.engine().clear();
   }
 
