@@ -10,6 +10,9 @@ package io.apexkv.kernel;
 public enum Knob {
   // Raft and the state machine.
 
+  /** Pending requests of a node, however small: each takes some heap. */
+  PENDING_REQUESTS(1 << 17, 2, Scope.NODE),
+
   /** Unacknowledged append messages to one follower. */
   INFLIGHT_APPENDS(256),
   /** Entries and responses that all groups process in one flush. */
@@ -49,6 +52,10 @@ public enum Knob {
   WATCH_FLUSH_BYTES(1 << 20),
   /** Changes that a watch sends in one round-robin turn. */
   WATCH_TURN_BYTES(32 << 10),
+  /**
+   * Watches of a node. A connection may have a quarter. Each 128 bytes of a key count once more.
+   */
+  NODE_WATCHES(32_768, 4, Scope.NODE),
 
   // Snapshots and repair.
 
@@ -60,6 +67,8 @@ public enum Knob {
   SNAPSHOT_FETCH_QUEUE(64),
   /** WAL that is read back for an empty learner. Beyond this, a smaller snapshot replaces it. */
   LEARNER_REPLAY_BYTES(16 << 20),
+  /** Chunks of data in memory that lengthen the log that is retained for absent followers. */
+  LOG_RETENTION_CHUNKS(Integer.MAX_VALUE),
   /** 4 KiB blocks in one read of a scrub. A longer read would delay log writes. */
   SCRUB_READ_BLOCKS(64),
   /** Groups with a lost state that request a snapshot in one round. */
@@ -74,6 +83,10 @@ public enum Knob {
   REPAIR_PATCH_BYTES(16 << 20),
   /** Evicted tombstones that a group remembers, so that a lagging peer can repair its tables. */
   REPAIR_EVICTED_TOMBSTONES(4096),
+  /** A patch for a gap without a Bloom filter, beyond which it copies no unchanged item. */
+  REPAIR_UNFILTERED_BYTES(1 << 20),
+  /** Lost items of one table with quorum copies, beyond which the device counts as failing. */
+  REPAIR_LARGE_LOSS_BYTES(4 << 20),
 
   // The LSM tree.
 
@@ -129,6 +142,8 @@ public enum Knob {
   LEASE_BATCH_KEYS(1024),
   /** Table data that a backup merges in one flush. */
   BACKUP_BYTES(1 << 20),
+  /** Changes that a backup has not fetched yet. Beyond this, its capture ends. */
+  BACKUP_BACKLOG_BYTES(256 << 20),
 
   // MVCC.
 
@@ -165,6 +180,8 @@ public enum Knob {
   QUORUM_CONCURRENT_SCANS(4),
   /** Queued requests for key lists. Coordinators retry the others. */
   QUORUM_LIST_QUEUE(64),
+  /** Responses that wait for the connection to a coordinator, which retries the others. */
+  QUORUM_RESPONSE_QUEUE(1 << 17),
   /** Keys that are sorted for a scan in one step. */
   QUORUM_SORT_KEYS(512),
   /** Sorted key ranges that are cached for scans. */

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.backup;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Bytes;
 import java.nio.ByteBuffer;
@@ -27,6 +29,7 @@ public final class ChangeStream {
   static final int MAX_CHUNKS = 64;
 
   private final Memory memory;
+  private final Knobs knobs;
   private final ArrayDeque<ByteBuffer> chunks = new ArrayDeque<>();
   private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
 
@@ -36,7 +39,8 @@ public final class ChangeStream {
   private int backlogBytes;
   private boolean isClosed;
 
-  public ChangeStream(Memory memory) {
+  public ChangeStream(Memory memory, Knobs knobs) {
+    this.knobs = knobs;
     this.memory = memory;
   }
 
@@ -61,7 +65,8 @@ public final class ChangeStream {
   /** Entries never wait for a backup, so a full stream closes instead. */
   private void add(ByteBuffer source, int offset, int length) {
     int chunkBytes = memory.chunkBytes();
-    if (start + backlogBytes + length > MAX_CHUNKS * chunkBytes) {
+    if (start + backlogBytes + length > MAX_CHUNKS * chunkBytes
+        || !knobs.allows(Knob.BACKUP_BACKLOG_BYTES, backlogBytes + length - 1)) {
       close();
     }
     for (int done = 0; done < length && !isClosed; ) {

@@ -2,6 +2,8 @@ package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Principal;
@@ -18,14 +20,12 @@ import java.util.function.Consumer;
  */
 public final class Admission {
 
-  /** The maximum number of pending requests, however small: each takes some heap. */
-  private static final int MAX_REQUESTS = 1 << 17;
-
   /** An answer is slow if it takes the request timeout divided by this, or longer. */
   private static final int SLOW_PARTS = 8;
 
   private final LongMap<Connection> connections = new LongMap<>();
   private final Limits limits;
+  private final Knobs knobs;
   private final KernelClock clock;
   private final Metrics metrics;
   private final ReplyQueue replies;
@@ -50,6 +50,7 @@ public final class Admission {
 
   public Admission(Config config, KernelClock clock, MemoryPools pools, ReplyQueue replies) {
     limits = config.limits();
+    knobs = config.knobs();
     timeoutNanos = config.timing().patienceNanos();
     this.replies = replies;
     keptBound = config.memory().chunkBytes() / 2;
@@ -125,13 +126,13 @@ public final class Admission {
   }
 
   private boolean fits(long bytes) {
-    return bytes <= limits.pendingBytes() && pendingRequests < MAX_REQUESTS;
+    return bytes <= limits.pendingBytes() && knobs.allows(Knob.PENDING_REQUESTS, pendingRequests);
   }
 
   /** Whether the node's own clients have used half of their capacity. */
   public boolean isHalfFull() {
     return pendingBytes - forwardedBytes >= limits.pendingBytes() / 2
-        || pendingRequests >= MAX_REQUESTS / 2;
+        || pendingRequests >= knobs.get(Knob.PENDING_REQUESTS) / 2;
   }
 
   /** Whether the backlog is large enough to stop reading from a client. */

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.commands;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.backup.ChangeStream;
 import io.apexkv.kernel.base.LongMap;
@@ -57,14 +58,16 @@ final class ChangeCaptures {
   private record Backup(ChangeStream stream, TreeMap<Long, Capture> captures) {}
 
   private final Memory memory;
+  private final Knobs knobs;
   private final Admission admission;
   private final Answers answers;
 
   /** By connection. */
   private final LongMap<Backup> backups = new LongMap<>();
 
-  ChangeCaptures(Memory memory, Admission admission, Answers answers) {
+  ChangeCaptures(Memory memory, Knobs knobs, Admission admission, Answers answers) {
     this.memory = memory;
+    this.knobs = knobs;
     this.admission = admission;
     this.answers = answers;
   }
@@ -89,7 +92,8 @@ final class ChangeCaptures {
     } else if (backup != null && backup.captures.containsKey(group.number())) {
       answers.error(request, "REFUSED: this connection already captures group " + group.number());
     } else {
-      backup = backup == null ? new Backup(new ChangeStream(memory), new TreeMap<>()) : backup;
+      backup =
+          backup == null ? new Backup(new ChangeStream(memory, knobs), new TreeMap<>()) : backup;
       backups.put(request.origin, backup);
       Capture capture = new Capture(group, backup.stream);
       backup.captures.put(group.number(), capture);

@@ -54,7 +54,7 @@ public final class CutRequests implements CommandHandler {
     this.routes = routes;
     this.maps = maps;
     this.pause = pause;
-    captures = new ChangeCaptures(config.memory(), admission, answers);
+    captures = new ChangeCaptures(config.memory(), config.knobs(), admission, answers);
   }
 
   @Override

@@ -31,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Begins and ends watches, and sends their changes. Any replica serves them, because it applies
@@ -38,11 +39,6 @@ import java.util.TreeMap;
  * and the client compares that with the leader's index.
  */
 public final class WatchService implements CommandHandler {
-  /** Watches of a node. One with a long key counts once more for each 128 bytes of it. */
-  static final int MOST_OF_NODE = 32_768;
-
-  /** Watches of one connection, counted alike. */
-  static final int MOST_OF_CONNECTION = MOST_OF_NODE / 4;
 
   /** A turn takes about as long as to copy so many bytes, even if it sends nothing. */
   private static final int TURN_COST_BYTES = 256;
@@ -227,15 +223,18 @@ public final class WatchService implements CommandHandler {
     if (view.replica() == 0 || view.isLoading()) {
       return "BUSY: this node has no replica of group " + view.group() + ", or still loads it";
     }
-    if (owner != null && owner.count + weight > MOST_OF_CONNECTION) {
-      return "BUSY: a connection has at most " + MOST_OF_CONNECTION + " watches; end some";
+    int maxOfNode = knobs.get(Knob.NODE_WATCHES);
+    int maxOfConnection = maxOfNode / 4;
+    if (owner != null && owner.count + weight > maxOfConnection) {
+      knobs.reached(Knob.NODE_WATCHES);
+      return "BUSY: a connection has at most " + maxOfConnection + " watches; end some";
     }
     int share = admission.quotaKeyOf(request);
-    if (Principal.isQuotaReached(share, countsOfShares.get(share), MOST_OF_NODE - count)) {
+    if (Principal.isQuotaReached(share, countsOfShares.get(share), maxOfNode - count)) {
       return "BUSY: this caller has its share of the node's watches; end some, or ask another node";
     }
-    return count + weight > MOST_OF_NODE
-        ? "BUSY: a node has at most " + MOST_OF_NODE + " watches; ask another one"
+    return !knobs.allows(Knob.NODE_WATCHES, count + weight - 1)
+        ? "BUSY: a node has at most " + maxOfNode + " watches; ask another one"
         : null;
   }
 
@@ -389,5 +388,15 @@ public final class WatchService implements CommandHandler {
   /** When {@link #flush} must run at the latest. */
   public long nextDeadlineNanos() {
     return histories.ready.isEmpty() ? histories.nextDeadlineNanos() : clock.nowNanos();
+  }
+
+  /** Reports the watches, and what they count against quotas. */
+  public void forEachHeldResource(BiConsumer<String, Long> visitor) {
+    long charged = 0;
+    for (int i = countsOfShares.first(); i >= 0; i = countsOfShares.next(i)) {
+      charged += countsOfShares.valueAt(i);
+    }
+    visitor.accept("watches", (long) count);
+    visitor.accept("watches in quotas", charged);
   }
 }

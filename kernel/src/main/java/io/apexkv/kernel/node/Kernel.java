@@ -13,6 +13,7 @@ import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.NodeState;
@@ -341,7 +342,9 @@ public final class Kernel implements Inputs {
     frontend.serve(host);
     storage.diskSpace.flush(nowNanos);
     storage.slabs.setUnloadedBytes(storage.snapshots.unloadedBytes());
-    wal.dataBytes((long) storage.slabs.heldChunks() * config.memory().chunkBytes());
+    wal.dataBytes(
+        (long) Math.min(storage.slabs.heldChunks(), config.knobs().get(Knob.LOG_RETENTION_CHUNKS))
+            * config.memory().chunkBytes());
     groups.setMemoryIsShort(storage.lsm.isMemoryLow());
     noteOverflow(nowNanos);
     clocks.flush(nowNanos);
@@ -484,6 +487,16 @@ public final class Kernel implements Inputs {
     return replicas.services.get(group).raft().time().outage().isBlocked();
   }
 
+  /** Whether a group is between two entries of a TTL reset. */
+  public boolean isResettingTtls(long group) {
+    return !replicas.services.get(group).state().sessions().pendingTtlReset().isEmpty();
+  }
+
+  /** Whether a group's watch history has a change of this version, or reports a gap for it. */
+  public boolean accountsForChange(long group, long version) {
+    return replicas.histories.of(group).accountsFor(version);
+  }
+
   /** Open sessions of a group. */
   public int sessions(long group) {
     return replicas.services.get(group).state().sessions().size();
@@ -561,6 +574,7 @@ public final class Kernel implements Inputs {
   public void forEachHeldResource(BiConsumer<String, Long> visitor) {
     clients.admission.forEachHeldResource(visitor);
     storage.lsm.forEachHeldResource(visitor);
+    frontend.watches.forEachHeldResource(visitor);
     visitor.accept("buffered blocks", clients.kept.usedBlocks());
     visitor.accept("bytes of cross-partition transactions", frontend.coordinator.reservedBytes());
     visitor.accept("pending reads", replicas.services.reads().size());
@@ -667,6 +681,9 @@ public final class Kernel implements Inputs {
 
     @Override
     public void forgotten(long group, long index, long term) {
+      if (storage.slabs.heldChunks() > config.knobs().get(Knob.LOG_RETENTION_CHUNKS)) {
+        config.knobs().reached(Knob.LOG_RETENTION_CHUNKS);
+      }
       groups.forgetTo(group, index, term);
     }
 

@@ -36,9 +36,6 @@ final class Copies {
   static final int ASK_HEAD_BYTES = Long.BYTES;
   static final int ANSWER_HEAD_BYTES = Long.BYTES + 1;
 
-  /** Most answers that wait for room on the way to a peer. It asks again for further ones. */
-  private static final int MOST_OWED = 1 << 17;
-
   /** A stand-in leaves so many times the memory of its hints free: for the hints of others. */
   private static final int FREE_TIMES_HINTS = 3;
 
@@ -325,7 +322,7 @@ final class Copies {
       queue = new LongQueue();
       owed.put(server, queue);
     }
-    if (queue.size() < 2 * MOST_OWED) {
+    if (knobs.allows(Knob.QUORUM_RESPONSE_QUEUE, queue.size() / 2)) {
       queue.addLast(id);
       queue.addLast(kind.ordinal() << 8 | answer.ordinal());
     }

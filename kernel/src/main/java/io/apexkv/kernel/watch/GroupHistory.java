@@ -93,6 +93,11 @@ public final class GroupHistory {
     return floor;
   }
 
+  /** Whether a watch from just before this version would get a change, or learn of a gap. */
+  public boolean accountsFor(long version) {
+    return version <= floor || (!spans.isEmpty() && version <= spans.last());
+  }
+
   /** A change of this version is not kept. */
   void miss(long version) {
     floor = version;

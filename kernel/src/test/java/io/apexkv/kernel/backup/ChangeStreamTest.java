@@ -3,6 +3,7 @@ package io.apexkv.kernel.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChangeStreamTest {
   private final HeapMemory memory = new HeapMemory(1);
-  private final ChangeStream stream = new ChangeStream(memory);
+  private final ChangeStream stream = new ChangeStream(memory, Knobs.DEFAULT);
 
   private ByteBuffer add(int version, int valueBytes) {
     ByteBuffer item = ByteBuffer.allocate(Items.bytes(4, valueBytes));

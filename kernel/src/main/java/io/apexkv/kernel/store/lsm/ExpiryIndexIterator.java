@@ -25,10 +25,10 @@ final class ExpiryIndexIterator {
 
   boolean hasFailed;
 
-  ExpiryIndexIterator(SsTable table) {
+  ExpiryIndexIterator(SsTable table, SecondaryIndex start) {
     this.table = table;
-    at = table.secondaryIndex().liveOffset();
-    millis = table.secondaryIndex().liveMillis();
+    at = start.liveOffset();
+    millis = start.liveMillis();
   }
 
   SsTable table() {

@@ -394,6 +394,10 @@ final class LsmEngine extends ForwardingEngine {
 
   // For flushes and compactions.
 
+  Knobs knobs() {
+    return knobs;
+  }
+
   KeySchema schema() {
     return schema;
   }
@@ -488,6 +492,11 @@ final class LsmEngine extends ForwardingEngine {
 
   ApplyPosition position() {
     return new ApplyPosition(appliedIndex, changes);
+  }
+
+  /** See {@link MergedExpiryIndex#rewind}. */
+  void rewindExpiryIndexes() {
+    diskTier.expiry().index().rewind();
   }
 
   RunHistory history() {

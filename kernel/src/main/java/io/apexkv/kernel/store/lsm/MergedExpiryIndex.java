@@ -74,7 +74,23 @@ final class MergedExpiryIndex {
     for (SsTable table : runs.tables()) {
       if (table.secondaryIndex().end() > 0) {
         ExpiryIndexIterator iterator = known.get(table.sequence());
-        iterator = iterator == null ? new ExpiryIndexIterator(table) : iterator;
+        iterator =
+            iterator == null ? new ExpiryIndexIterator(table, table.secondaryIndex()) : iterator;
+        iterators.put(table.sequence(), iterator);
+        enqueue(iterator);
+      }
+    }
+  }
+
+  /** Validates all skipped entries again, because a repair relies on items that were shadowed. */
+  void rewind() {
+    refresh();
+    queue.clear();
+    for (SsTable table : runs.tables()) {
+      SecondaryIndex index = table.secondaryIndex();
+      if (index.end() > 0) {
+        ExpiryIndexIterator iterator =
+            new ExpiryIndexIterator(table, index.from(index.offset(), 0));
         iterators.put(table.sequence(), iterator);
         enqueue(iterator);
       }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
@@ -21,7 +22,6 @@ import java.util.function.Supplier;
  * </ol>
  */
 final class TableRepair {
-  private static final int LARGE_LOSS_BYTES = 4 << 20;
 
   final LsmEngine engine;
   final SsTable table;
@@ -88,7 +88,10 @@ final class TableRepair {
 
   /** Whether the loss suggests a failing device, whose data may become readable again. */
   boolean isLargeLoss() {
-    return isSurveyed && table.itemBytes() - intactBytes > LARGE_LOSS_BYTES;
+    return isSurveyed
+        && !engine
+            .knobs()
+            .allows(Knob.REPAIR_LARGE_LOSS_BYTES, table.itemBytes() - intactBytes - 1);
   }
 
   long patchBytes() {

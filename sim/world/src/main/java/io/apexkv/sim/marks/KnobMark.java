@@ -44,6 +44,9 @@ public record KnobMark(Knob knob) implements Mark {
   public int withinSeeds() {
     return switch (knob) {
       case BACKUP_BYTES,
+          REPAIR_LARGE_LOSS_BYTES,
+          NODE_WATCHES,
+          QUORUM_RESPONSE_QUEUE,
           TTL_RESET_OUTAGES,
           MVCC_EXPIRED_KEYS,
           LEARNER_REPLAY_BYTES,
@@ -64,6 +67,8 @@ public record KnobMark(Knob knob) implements Mark {
           TXN_PREFETCH_BYTES,
           LEASE_BATCH_KEYS ->
           300;
+      // Too rare to be required of a campaign.
+      case BACKUP_BACKLOG_BYTES, REPAIR_UNFILTERED_BYTES, PENDING_REQUESTS -> Integer.MAX_VALUE;
       default -> 50;
     };
   }
@@ -77,6 +82,7 @@ public record KnobMark(Knob knob) implements Mark {
     Predicate<Plan> quorum = plan -> plan.workload().keyspaceClients() > 0;
     return switch (knob) {
       case APPLY_BYTES,
+          PENDING_REQUESTS,
           APPLY_BACKLOG_ENTRIES,
           APPLY_READ_BYTES,
           READ_BURST_BYTES,
@@ -85,8 +91,12 @@ public record KnobMark(Knob knob) implements Mark {
           SNAPSHOT_SAVE_BYTES,
           SNAPSHOT_LOAD_BYTES ->
           Needs.NOTHING;
+      case REPAIR_LARGE_LOSS_BYTES -> Needs.RANGE_REPAIRS.and(quorum);
+      case BACKUP_BACKLOG_BYTES -> Needs.any(FaultKind.RESTORE);
+      // The watches of tenants may be refused, but those of the watch clients must begin.
+      case NODE_WATCHES -> Needs.clients(ExtraWorkload.WATCHES).negate().and(Plan::hasUsers);
       case LEARNER_REPLAY_BYTES -> Needs.MOVES;
-      case INFLIGHT_APPENDS, SNAPSHOT_FETCH_QUEUE -> Needs.PEERS;
+      case INFLIGHT_APPENDS, LOG_RETENTION_CHUNKS, SNAPSHOT_FETCH_QUEUE -> Needs.PEERS;
       case EXPIRY_BATCH_KEYS, WATCH_FLUSH_BYTES, WATCH_TURN_BYTES -> Needs.TRANSACTIONS;
       case SCAN_PAGE_BYTES -> Needs.TRANSACTIONS.or(quorum);
       case DIGEST_PAGE_KEYS, DIGEST_PAGE_BYTES, SCRUB_READ_BLOCKS, REPAIR_ROUND_GROUPS ->
@@ -115,7 +125,11 @@ public record KnobMark(Knob knob) implements Mark {
           Needs.TABLES;
       case INDEX_SEARCH_TABLES, INDEX_SEARCH_BLOCKS ->
           Needs.TABLES.and(Needs.TRANSACTIONS.or(quorum));
-      case REPAIR_PAGE_BYTES, REPAIR_PATCH_BYTES, REPAIR_CONCURRENT_GAPS, REPAIR_CONCURRENT_PAGES ->
+      case REPAIR_PAGE_BYTES,
+          REPAIR_UNFILTERED_BYTES,
+          REPAIR_PATCH_BYTES,
+          REPAIR_CONCURRENT_GAPS,
+          REPAIR_CONCURRENT_PAGES ->
           Needs.RANGE_REPAIRS;
       case INDEX_INLINE_BYTES ->
           Needs.TABLES.and(Needs.TRANSACTIONS).and(Needs.gate(FeatureGate.TABLE_EXTENSIONS));
@@ -139,6 +153,7 @@ public record KnobMark(Knob knob) implements Mark {
       case MVCC_EXPIRED_KEYS -> Needs.HISTORY.and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
       case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
       case QUORUM_READ_BYTES,
+          QUORUM_RESPONSE_QUEUE,
           QUORUM_CONCURRENT_SCANS,
           QUORUM_LIST_QUEUE,
           QUORUM_SORT_KEYS,
