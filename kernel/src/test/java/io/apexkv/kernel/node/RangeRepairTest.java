@@ -242,6 +242,39 @@ final class RangeRepairTest {
     assertEquals(0, traced("SNAPSHOT_FETCHED"));
   }
 
+  /** The lost table had the only live index entry of a key whose TTL was removed and restored. */
+  @Test
+  void aKeyThatALargePatchOmitsStillExpires() {
+    start(3);
+    cluster.setKnobs(
+        Knobs.DEFAULT.with(Knob.REPAIR_UNFILTERED_BYTES, 1).with(Knob.REPAIR_PAGE_BYTES, 1));
+    cluster.restartAll();
+    MiniClient client = connect(cluster.elect(1));
+    MiniServer server = cluster.server(1);
+    long dueNanos = cluster.now + TimeUnit.SECONDS.toNanos(20);
+    MiniTransaction.run(client, "PUT t <500> #20000");
+    cool(client, "w");
+    MiniTransaction.run(client, "PERSIST t");
+    cluster.run(1500); // its index entry is skipped
+    List<FileId> older = server.kernel.neededTables();
+    MiniTransaction.run(
+        client, "EXPIRE t #" + TimeUnit.NANOSECONDS.toMillis(dueNanos - cluster.now));
+    cool(client, "a");
+    server.files.forEach(
+        (file, bytes) -> {
+          if (file.kind() == FileId.Kind.TABLE && !older.contains(file)) {
+            Arrays.fill(bytes, (byte) 1);
+          }
+        });
+    scrubAll();
+    cluster.await(
+        () -> server.traced("DAMAGE_REPAIRED") > 0 && server.kernel.repairs().isHealthy(),
+        "the repair");
+    cluster.run(20_000);
+    assertEquals(0, traced("SNAPSHOT_FETCHED"));
+    cluster.assertEqualReplicas(1);
+  }
+
   private void cool(MiniClient client, String prefix) {
     for (int i = 0; i < 20; i++) {
       client.write(prefix + i, "-".repeat(4000));

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
@@ -30,9 +31,6 @@ import java.util.TreeMap;
 public final class GapPatch {
   private static final int MAX_DOUBLINGS = 3;
 
-  /** See {@link #isRedundant}. */
-  private static final int MAX_UNFILTERED_BYTES = 1 << 20;
-
   private final LsmEngine engine;
   private final long run;
   private final SalvageIterator.Gap gap;
@@ -59,6 +57,8 @@ public final class GapPatch {
 
   private int retries;
 
+  private boolean omitsExpiringItems;
+
   GapPatch(LsmEngine engine, long run, SalvageIterator.Gap gap) {
     this.engine = engine;
     this.run = run;
@@ -80,6 +80,11 @@ public final class GapPatch {
 
   long bytes() {
     return bytes;
+  }
+
+  /** See {@link #isRedundant}. */
+  boolean omitsExpiringItems() {
+    return omitsExpiringItems;
   }
 
   /** Whether its requests have gone unanswered for so long that other gaps should go first. */
@@ -334,13 +339,20 @@ public final class GapPatch {
   /**
    * Whether another run has the item. An expiring item is copied anyway: if its expiry time was
    * changed and changed back, the other run's index entry was skipped as stale. Without a Bloom
-   * filter, that could copy the whole range.
+   * filter, that could copy the whole range. So a large patch omits the item, and the {@link
+   * TableRewrite} rewinds the expiry indexes.
    */
   private boolean isRedundant(ValueRef item, @Nullable ValueRef other) {
-    return other != null
-        && (item.expiresAtMillis() == Items.NEVER
-            || (gap.section() == null && bytes > MAX_UNFILTERED_BYTES))
-        && item.itemBytes() == other.itemBytes()
-        && Bytes.equal(item.buffer(), item.item(), other.buffer(), other.item(), item.itemBytes());
+    boolean expires = item.expiresAtMillis() != Items.NEVER;
+    boolean isRedundant =
+        other != null
+            && (!expires
+                || (gap.section() == null
+                    && !engine.knobs().allows(Knob.REPAIR_UNFILTERED_BYTES, bytes)))
+            && item.itemBytes() == other.itemBytes()
+            && Bytes.equal(
+                item.buffer(), item.item(), other.buffer(), other.item(), item.itemBytes());
+    omitsExpiringItems |= isRedundant && expires;
+    return isRedundant;
   }
 }

@@ -136,6 +136,12 @@ final class TableRewrite implements TableSource {
       tables.addAll(position, outputs);
       engine().repair().rewritten(repair);
       versions().install(current.with(List.of(SortedRun.of(repair.run, tables))));
+      for (GapPatch patch : repair.patches) {
+        if (patch.omitsExpiringItems()) {
+          engine().rewindExpiryIndexes();
+          break;
+        }
+      }
       // A patch omits what older runs yield anyway, so those must not look unchanged for longer.
       engine()
           .history()

@@ -17,17 +17,22 @@ public final class LsmImage {
   private static final int HEADER_BYTES = 22;
   private static final int NO_KEY = 0x8000;
   private static final int LAST_FIELDS = 0x6000;
+  private static final int EXPIRES = 0x2000;
+  private static final int LEASE_TIME_BITS = 45;
+  private static final int LIVE_MILLIS_AT = 36;
   private static final int PAGE_BYTES = 3968;
   private static final int GROUP_SHIFT = 37;
 
   /** The manifest's description of one SSTable. */
   public record ManifestEntry(
-      FileId file, long sequence, int fromOffset, int payloadBytes, int crc) {}
+      FileId file, long sequence, int fromOffset, int payloadBytes, int crc, long liveMillis) {}
 
   private final List<ManifestEntry> tables = new ArrayList<>();
 
   /** By key: the newest item, which may be a tombstone. */
   private final Map<ByteBuffer, ByteBuffer> newest = new TreeMap<>();
+
+  private int unindexedKeys;
 
   /** Reads the items of a snapshot of a group, which fill a buffer. */
   public LsmImage(long group, ByteBuffer items) {
@@ -44,7 +49,10 @@ public final class LsmImage {
                 sequence,
                 items.getInt(value),
                 items.getInt(value + 12),
-                items.getInt(value + 16)));
+                items.getInt(value + 16),
+                items.getInt(at + 2) > LIVE_MILLIS_AT
+                    ? items.getLong(value + LIVE_MILLIS_AT)
+                    : Long.MAX_VALUE));
       }
     }
   }
@@ -71,8 +79,8 @@ public final class LsmImage {
     for (int at = table.fromOffset(); at < table.payloadBytes(); ) {
       int pageRest = PAGE_BYTES - at % PAGE_BYTES;
       boolean isPadding = pageRest < 2 || payload.getShort(at) == 0;
-      if (!isPadding && !isRow(payload, at)) {
-        keep(payload, at);
+      if (!isPadding && !isRow(payload, at) && keep(payload, at)) {
+        unindexedKeys += expiresAtMillis(payload, at) < table.liveMillis() ? 1 : 0;
       }
       at += isPadding ? pageRest : bytes(payload, at);
     }
@@ -99,9 +107,24 @@ public final class LsmImage {
     return items.flip();
   }
 
-  private void keep(ByteBuffer buffer, int at) {
+  /** The live keys that would never expire, because their index entries count as stale. */
+  public int unindexedKeys() {
+    return unindexedKeys;
+  }
+
+  private static long expiresAtMillis(ByteBuffer buffer, int at) {
+    int flags = buffer.getShort(at);
+    if ((flags & (EXPIRES | NO_KEY)) != EXPIRES) {
+      return Long.MAX_VALUE;
+    }
+    long field = buffer.getLong(at + bytes(buffer, at) - Long.BYTES);
+    return (flags & LAST_FIELDS) == EXPIRES ? field : field & ((1L << LEASE_TIME_BITS) - 1);
+  }
+
+  /** Returns whether the item is the newest of its key. */
+  private boolean keep(ByteBuffer buffer, int at) {
     ByteBuffer key = buffer.slice(at + HEADER_BYTES, keyLength(buffer, at));
-    newest.putIfAbsent(key, buffer.slice(at, bytes(buffer, at)));
+    return newest.putIfAbsent(key, buffer.slice(at, bytes(buffer, at))) == null;
   }
 
   private static boolean isRow(ByteBuffer buffer, int at) {

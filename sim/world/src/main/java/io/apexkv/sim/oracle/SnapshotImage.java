@@ -269,6 +269,13 @@ final class SnapshotImage extends Oracle {
       if (bad != null) {
         throw violation(snapshot + " names a table that is missing, or not whole: " + bad);
       }
+      if (image.unindexedKeys() > 0) {
+        throw violation(
+            snapshot
+                + " has "
+                + image.unindexedKeys()
+                + " keys whose expiry index entries count as stale");
+      }
       ByteBuffer all = image.items();
       digest = 31 * items(all, 0, all.limit()) + sessions(payload, sessionBytes);
     }
