@@ -44,6 +44,12 @@ class SearchFindingsTest {
   static Stream<Finding> quick() {
     return Stream.of(
         new Finding(
+            "read-sees-a-later-transaction",
+            "kernel.route.ForwardLine",
+            "lost.addFirst(last);",
+            "last.read && !last.answered && !written.containsKey(place) &&"
+                + " multiKeyWriters.containsKey(last.request.origin)"),
+        new Finding(
             "runs-pile-up-inside-an-entry",
             "kernel.store.lsm.CompactionScheduler",
             "long spareBytes = chosen.",

@@ -11,7 +11,7 @@ public final class ClientConnection {
   final int client;
   final int node;
   final ClientPort port;
-  private final @Nullable Principal principal;
+  private @Nullable Principal principal;
 
   /** Identifies the connection's luck: it counts the connections of a client. */
   final long number;
@@ -41,6 +41,11 @@ public final class ClientConnection {
   /** See {@link ClientPort#principal}. */
   public @Nullable Principal principal() {
     return principal;
+  }
+
+  /** Changes the principal from the next request on. No request may be in flight. */
+  public void logIn(Principal next) {
+    principal = next;
   }
 
   /** The node at the other end. */

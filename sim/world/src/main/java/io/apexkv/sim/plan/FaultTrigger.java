@@ -81,7 +81,9 @@ public enum FaultTrigger {
   /** A node receives a change of users. */
   USER_REQUEST,
   /** A node receives a request of a backup. */
-  BACKUP_REQUEST;
+  BACKUP_REQUEST,
+  /** A replica has applied part of a long entry, or some entries of a TTL reset. */
+  MID_JOB;
 
   /** How many election timeouts a fault waits at most. */
   public static final int MAX_WAIT_TIMEOUTS = 4;

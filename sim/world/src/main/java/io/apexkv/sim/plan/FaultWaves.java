@@ -27,6 +27,9 @@ final class FaultWaves {
   /** The maximum duration of a follow-up, in election timeouts. */
   private static final int FOLLOW_UP_TIMEOUTS = 4;
 
+  /** Long enough for an election, and for the new leader to drop the log that a node needs. */
+  private static final int ISOLATION_TIMEOUTS = 12;
+
   private static final int MAX_NOISE_PER_MILLION = 128_000;
 
   private static final List<FaultTrigger> AT_WORK =
@@ -98,6 +101,9 @@ final class FaultWaves {
       placed.replaceAll(fault -> sustained(fault, safetyNanos));
       if (hasStalls) {
         stretchSteps(safetyNanos);
+      }
+      if (drawn.stream().anyMatch(fault -> fault.kind() == FaultKind.PARTITION)) {
+        isolateAtStep(safetyNanos);
       }
     }
     if (cluster.spares() > 0) {
@@ -210,6 +216,24 @@ final class FaultWaves {
   private void stretchSteps(long safetyNanos) {
     for (long at = MARGIN_NANOS; at < safetyNanos - MARGIN_NANOS; at += gapNanos()) {
       stall(0, at, 1 + prng.below(electionNanos / 2), oneOf(steps));
+    }
+  }
+
+  /** Isolates a node at a step for so long that a snapshot may replace its half-done work. */
+  private void isolateAtStep(long safetyNanos) {
+    boolean hasJobs = steps.contains(FaultTrigger.MID_JOB);
+    if (hasJobs || prng.chance(1, 2)) {
+      long atNanos = MARGIN_NANOS + prng.below(safetyNanos / 2);
+      placed.add(
+          new Fault(
+              FaultKind.PARTITION,
+              atNanos,
+              atNanos + ISOLATION_TIMEOUTS * electionNanos,
+              0,
+              1,
+              0,
+              0,
+              hasJobs ? FaultTrigger.MID_JOB : oneOf(steps)));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.apexkv.sim.plan;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.event.Luck;
@@ -34,6 +35,7 @@ final class Focus {
 
   private List<FaultTrigger> steps = List.of();
   private BiFunction<Limits, Prng, Limits> limits = (drawn, _) -> drawn;
+  private List<Knob> knobs = List.of();
   private int minGroups = 1;
   private int maxGroups = 2;
   private int oneNodePercent;
@@ -101,6 +103,16 @@ final class Focus {
   Focus limits(BiFunction<Limits, Prng, Limits> change) {
     limits = change;
     return this;
+  }
+
+  /** Every plan with tiny knobs lowers these on all nodes. */
+  Focus knobs(Knob... lowered) {
+    knobs = List.of(lowered);
+    return this;
+  }
+
+  boolean lowers(Knob knob) {
+    return knobs.contains(knob);
   }
 
   Focus groups(int min, int max) {

@@ -26,12 +26,16 @@ public final class KnobPlanner {
     for (Knob knob : Knob.values()) {
       // Seeded by name, so that adding a knob does not change the others.
       Prng prng = new Prng(Mix.mix64(salt + knob.name().hashCode()));
+      boolean isWanted = config.overrides().profile().focus().lowers(knob);
       if (config.overrides().profile() != Profile.MIXED && knob.scope() == Knob.Scope.NODE) {
-        int nodes = someNodes(plan.cluster().nodes(), onOfFour, prng);
+        int nodes =
+            isWanted
+                ? plan.cluster().everyNode()
+                : someNodes(plan.cluster().nodes(), onOfFour, prng);
         if (isUsed.test(knob) && nodes != 0) {
           overrides.add(new KnobOverride(knob, value(knob, prng), nodes));
         }
-      } else if (isUsed.test(knob) && prng.chance(onOfFour, 4)) {
+      } else if (isUsed.test(knob) && (prng.chance(onOfFour, 4) || isWanted)) {
         boolean isUneven = knob.scope() == Knob.Scope.NODE && prng.chance(1, 4);
         int nodes =
             isUneven ? (int) prng.below(plan.cluster().everyNode()) : KnobOverride.ALL_NODES;
@@ -55,6 +59,9 @@ public final class KnobPlanner {
 
   /** The floor, plus a log-uniform part of up to about the square root of the default. */
   private static int value(Knob knob, Prng prng) {
+    if (knob == Knob.LOG_RETENTION_CHUNKS || knob == Knob.PENDING_REQUESTS) {
+      return floor(knob); // plans would hardly reach a higher value
+    }
     int bits = (Integer.SIZE - Integer.numberOfLeadingZeros(knob.defaultValue())) / 2;
     return floor(knob) + (int) prng.below(1L << prng.below(bits + 1));
   }
@@ -68,6 +75,9 @@ public final class KnobPlanner {
       case DIGEST_PAGE_KEYS -> 16;
       case DIGEST_PAGE_BYTES -> 16 << 10;
       case WATCH_TURN_BYTES -> 128;
+      case PENDING_REQUESTS -> 32;
+      case BACKUP_BACKLOG_BYTES -> 2 << 10;
+      case TTL_RESET_OUTAGES -> 2; // else no reset takes several steps
       case SNAPSHOT_FETCH_QUEUE -> 2; // one download's window; else each piece needs a timeout
       default -> knob.minValue();
     };

@@ -51,6 +51,7 @@ import static io.apexkv.sim.plan.FaultTrigger.FULL;
 import static io.apexkv.sim.plan.FaultTrigger.HANDING_OVER;
 import static io.apexkv.sim.plan.FaultTrigger.HISTORY_REQUEST;
 import static io.apexkv.sim.plan.FaultTrigger.INSTALLED;
+import static io.apexkv.sim.plan.FaultTrigger.MID_JOB;
 import static io.apexkv.sim.plan.FaultTrigger.OFFERED;
 import static io.apexkv.sim.plan.FaultTrigger.PATCHING;
 import static io.apexkv.sim.plan.FaultTrigger.PURGING;
@@ -88,6 +89,7 @@ import static io.apexkv.sim.plan.SwarmOption.UNSAFE;
 import static io.apexkv.sim.plan.SwarmOption.UPGRADE;
 import static io.apexkv.sim.plan.SwarmOption.UPGRADE_TO_3;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import java.util.List;
@@ -108,7 +110,7 @@ public enum Profile {
           .groups(1, 1)
           .alwaysFault(TRANSFER)
           .faults(LATE_ENGINE, DOWNTIME, RESTORE, CLOCK_STEP)
-          .steps(HISTORY_REQUEST, COMMITTING, ELECTED, SNAPSHOTTING, FLUSHING)),
+          .steps(HISTORY_REQUEST, COMMITTING, ELECTED, SNAPSHOTTING, FLUSHING, MID_JOB)),
   TABLES(
       new Focus()
           .always(SwarmOption.TABLES, SwarmOption.TRANSACTIONS)
@@ -148,7 +150,7 @@ public enum Profile {
   REPAIR(
       new Focus()
           .always(DAMAGE)
-          .sometimes(SALVAGE)
+          .often(SALVAGE)
           .inHalf(KEYSPACES)
           .anyData()
           .faults(DELAY, DROP, CRASH_RECOVERING, POWER_LOSS)
@@ -164,14 +166,17 @@ public enum Profile {
       new Focus()
           .always(SwarmOption.TRANSACTIONS)
           .clients(HIDDEN_KEYS, REDIS_CLAUSES, LOCKS)
-          .alwaysFault(DOWNTIME, POWER_LOSS)
+          .knobs(Knob.EXPIRY_BATCH_KEYS, Knob.LOG_RETENTION_CHUNKS)
+          .limits(Profile::withManySnapshots)
+          .alwaysFault(DOWNTIME, POWER_LOSS, PARTITION)
           .faults(CLOCK_STEP, CLOCK_DRIFT, LATE_ENGINE, DEPOSE, TRANSFER)
-          .steps(REPLICATING, COMMITTING, ELECTED, SNAPSHOTTING)),
+          .steps(REPLICATING, COMMITTING, ELECTED, SNAPSHOTTING, MID_JOB)),
   SNAPSHOTS(
       new Focus()
           .sometimes(SMALL_LOG, CHOSEN_KEYS)
           .anyData()
-          .limits((limits, _) -> limits.but().keptLogBytes(Planner.MANY_SNAPSHOTS_BYTES).build())
+          .limits(Profile::withManySnapshots)
+          .knobs(Knob.EXPIRY_BATCH_KEYS, Knob.MVCC_GC_CHANGES, Knob.LOG_RETENTION_CHUNKS)
           .faults(CRASH_WRITING, POWER_LOSS, DISK_ERROR, DROP, DUPLICATE, REORDER, DEPOSE)
           .steps(SNAPSHOTTING, OFFERED, FETCHING, INSTALLED)),
   READS(
@@ -289,6 +294,10 @@ public enum Profile {
   /** The planner's input for a seed with this profile. */
   public SwarmConfig config(long seed) {
     return this == MIXED ? SwarmConfig.drawn(seed) : focus.draw(seed, this);
+  }
+
+  private static Limits withManySnapshots(Limits limits, Prng unused) {
+    return limits.but().keptLogBytes(Planner.MANY_SNAPSHOTS_BYTES).build();
   }
 
   /** A user's quota is a share of the session limit. */

@@ -123,6 +123,11 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
+  public void observeRemovals(Consumer<StoredWrite> listener) {
+    observed.observeRemovals(listener);
+  }
+
+  @Override
   public void observeWrites(Consumer<StoredWrite> listener) {
     observed.observeWrites(listener);
   }
@@ -353,6 +358,16 @@ public final class KernelSubject implements Subject {
     @Override
     public boolean isInsideEntry() {
       return kernel.isInsideEntry(view.group());
+    }
+
+    @Override
+    public boolean isResettingTtls() {
+      return kernel.isResettingTtls(view.group());
+    }
+
+    @Override
+    public boolean accountsForChange(long version) {
+      return kernel.accountsForChange(view.group(), version);
     }
 
     @Override

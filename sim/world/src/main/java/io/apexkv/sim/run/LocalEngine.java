@@ -27,13 +27,15 @@ final class LocalEngine extends ForwardingEngine {
   private static final int NOTE = 2;
 
   private final Consumer<StoredWrite> listener;
+  private final Consumer<StoredWrite> removals;
   private final ValueRef item = new ValueRef();
 
   /**
    * @param listener hears of each write that is stored
    */
-  LocalEngine(Engine engine, Consumer<StoredWrite> listener) {
+  LocalEngine(Engine engine, Consumer<StoredWrite> listener, Consumer<StoredWrite> removals) {
     super(engine);
+    this.removals = removals;
     this.listener = listener;
   }
 
@@ -51,6 +53,14 @@ final class LocalEngine extends ForwardingEngine {
     if (engine.get(hash, key, keyOffset, keyLength, item)) {
       tell(listener);
     }
+  }
+
+  @Override
+  public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    if (engine.get(hash, key, keyOffset, keyLength, item)) {
+      tell(removals);
+    }
+    return engine.delete(hash, key, keyOffset, keyLength);
   }
 
   /** See {@link io.apexkv.sim.world.Subject#writes}. */

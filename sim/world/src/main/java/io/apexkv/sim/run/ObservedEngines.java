@@ -34,6 +34,7 @@ final class ObservedEngines implements EngineFactory {
   private @Nullable Consumer<AppliedChange> listener;
   private LongUnaryOperator appliedOfGroup = group -> 0;
   private Consumer<StoredWrite> writeListener = write -> {};
+  private Consumer<StoredWrite> removalListener = write -> {};
   private @Nullable LocalEngine local;
   private final List<Observed> partitions = new ArrayList<>();
   private long keyOperations;
@@ -52,6 +53,10 @@ final class ObservedEngines implements EngineFactory {
   /** The same for the local group. */
   void observeWrites(Consumer<StoredWrite> newListener) {
     writeListener = newListener;
+  }
+
+  void observeRemovals(Consumer<StoredWrite> newListener) {
+    removalListener = newListener;
   }
 
   /** The version of the last value without a TTL that was stored in a group; else 0. */
@@ -92,7 +97,11 @@ final class ObservedEngines implements EngineFactory {
   public Engine createLocal(
       Slabs slabs, int maxValueBytes, long hashSeed, Function<MemoryEngine, Engine> lsm) {
     MemoryEngine memtable = new MemoryEngine(slabs, maxValueBytes, hashSeed);
-    local = new LocalEngine(lsm.apply(memtable), write -> writeListener.accept(write));
+    local =
+        new LocalEngine(
+            lsm.apply(memtable),
+            write -> writeListener.accept(write),
+            write -> removalListener.accept(write));
     return local;
   }
 

@@ -458,6 +458,11 @@ final class Process implements DiskListener, Lateness {
     hash.fold(Input.REQUEST, node.id(), id, frame, 0, bytes.length);
     connection.delivered(frame);
     world.faults().received(node, frame);
+    Principal who = connection.connection.principal();
+    if (who != null && !who.equals(connection.principal)) {
+      connection.principal = who;
+      kernel.identified(now, id, who);
+    }
     kernel.request(now, id, frame, 0, bytes.length);
   }
 }

@@ -66,6 +66,16 @@ public interface ReplicaView {
     return false;
   }
 
+  /** Whether it is between two entries of a TTL reset. */
+  default boolean isResettingTtls() {
+    return false;
+  }
+
+  /** Whether its watch history has a change of this version, or reports a gap for it. */
+  default boolean accountsForChange(long version) {
+    return true;
+  }
+
   /** Open sessions. */
   int sessions();
 

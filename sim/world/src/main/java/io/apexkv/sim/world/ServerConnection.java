@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -24,8 +25,12 @@ final class ServerConnection {
   /** Tokens taken from the inbox while it is paused, or waits for its turn. */
   int heldTokens;
 
+  /** The last login that the kernel knows. */
+  @Nullable Principal principal;
+
   ServerConnection(ClientConnection connection) {
     this.connection = connection;
+    principal = connection.principal();
   }
 
   void delivered(ByteBuffer request) {

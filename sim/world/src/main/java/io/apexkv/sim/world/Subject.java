@@ -49,6 +49,9 @@ public interface Subject {
   /** From now on, tells every write of a quorum keyspace that it stores. */
   default void observeWrites(Consumer<StoredWrite> listener) {}
 
+  /** From now on, reports every copy, tombstone and hint that it removes. */
+  default void observeRemovals(Consumer<StoredWrite> listener) {}
+
   /**
    * The copies and hints that it has of all quorum keyspaces.
    *

@@ -152,6 +152,12 @@ final class TriggeredFaults {
     if (awaitsStep() && node.disk().isWriting(FileId.Kind.TABLE)) {
       fireFirst(FaultTrigger.FLUSHING, node, node, 0);
     }
+    Subject subject = node.subject();
+    for (int group = 1; subject != null && group <= groups && awaitsStep(); group++) {
+      if (subject.replica(group).isResettingTtls() || subject.replica(group).isInsideEntry()) {
+        fireFirst(FaultTrigger.MID_JOB, node, node, group);
+      }
+    }
     for (int i = 0; i < armed.size(); i++) {
       ArmedFault one = armed.get(i);
       int group = busyGroup(one, node);

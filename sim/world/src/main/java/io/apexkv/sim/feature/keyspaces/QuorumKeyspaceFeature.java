@@ -135,18 +135,21 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
   private final World world;
   private final List<UsedKeyspace> keyspaces = new ArrayList<>();
   private final StampedProbe probe;
+  private final List<StampedClient> clients = new ArrayList<>();
+  private final RemovalCheck removals;
   private final Set<Integer> destroyed = new TreeSet<>();
 
   private QuorumKeyspaceFeature(RunContext context) {
     this.context = context;
     world = context.world();
     probe = new StampedProbe(world);
+    removals = new RemovalCheck(world);
     for (PlannedKeyspace planned : world.plan().keyspaces()) {
       StampedHistory history = new StampedHistory(planned.settings());
       keyspaces.add(new UsedKeyspace(new KeyspaceSteward(world, planned), history));
     }
     for (int client = 0; client < world.plan().workload().keyspaceClients(); client++) {
-      context.add(new StampedClient(world, keyspaces, client));
+      clients.add(context.add(new StampedClient(world, keyspaces, client)));
     }
     int scanClients = world.plan().cluster().lowers(Knob.QUORUM_CONCURRENT_SCANS) ? 2 : 1;
     for (int client = 0; client < scanClients; client++) {
@@ -173,11 +176,26 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
   public void booted(SimNode node) {
     Subject subject = node.subject();
     if (subject != null) {
-      subject.observeWrites(this::stored);
+      subject.observeWrites(write -> stored(node.id(), write));
+      subject.observeRemovals(write -> removed(node.id(), write));
     }
   }
 
-  private void stored(StoredWrite write) {
+  private void removed(int node, StoredWrite write) {
+    for (UsedKeyspace keyspace : kept()) {
+      if (keyspace.steward().id() == write.keyspace()) {
+        if (context.isOn(RemovalCheck.NAME)) {
+          removals.removed(node, write, keyspace.history().settings());
+        }
+        if (world.plan().workload().isDense()) {
+          clients.forEach(client -> client.raceRemoval(keyspace, write.key()));
+        }
+      }
+    }
+  }
+
+  private void stored(int node, StoredWrite write) {
+    removals.stored(node, write);
     for (UsedKeyspace keyspace : keyspaces) {
       if (keyspace.steward().id() == write.keyspace()) {
         keyspace.history().stored(write);

@@ -95,6 +95,26 @@ final class StampedClient extends SimClient {
     }
   }
 
+  /**
+   * A server has removed a tombstone or hint. Sometimes writes its key while the others do the
+   * same. Half of the keys are spared, because a write would hide their resurrection.
+   */
+  void raceRemoval(UsedKeyspace keyspace, String key) {
+    if (key.hashCode() % 2 == 0) {
+      later(
+          prng.below(world.plan().cluster().timing().heartbeatNanos()),
+          () -> {
+            if (link != null
+                && link.isOpen()
+                && link.pending() < MOST_PENDING
+                && prng.chance(1, 2)) {
+              link.send(keyspace, new Wish(Verb.PUT, key, value()));
+              link.send(keyspace, wish(key));
+            }
+          });
+    }
+  }
+
   private Wish wish(String key) {
     if (prng.chance(1, 2)) {
       return new Wish(Verb.GET, key, "");

@@ -12,7 +12,11 @@ import io.apexkv.sim.plan.ExtraWorkload;
 public final class LockFeature implements Feature {
 
   public static final FeatureKind KIND =
-      new FeatureKind(Needs.clients(ExtraWorkload.LOCKS), LockFeature::new, "serializable");
+      new FeatureKind(
+          Needs.clients(ExtraWorkload.LOCKS),
+          LockFeature::new,
+          "serializable",
+          StandingLocksClient.NAME);
 
   static final Mark WRITE_UNDER_LOCK =
       KIND.mark("write under lock", "a write with the token of a lock's holder was applied");
@@ -20,6 +24,12 @@ public final class LockFeature implements Feature {
       KIND.mark("write fenced", "a write was refused because its token did not hold the lock");
   static final Mark LEASE_ENDED =
       KIND.mark("lease ended", "a client found that its lease had ended");
+
+  static final Mark USED_DURING_RESET =
+      KIND.mark(
+          "lock used during reset",
+          "a holder sent its token between two entries of a TTL reset",
+          Needs.CHANGES.and(StandingLocksClient::isIn));
 
   private final RunContext context;
   private final TransactionJournal journal;
@@ -31,6 +41,9 @@ public final class LockFeature implements Feature {
       context.add(
           new LockClient(
               context.world(), journal, context.oracles().sessions(), i, context.endpoint(i)));
+    }
+    if (StandingLocksClient.isIn(context.plan())) {
+      context.world().observe(context.add(new StandingLocksClient(context)));
     }
   }
 

@@ -62,9 +62,13 @@ final class DrillCluster {
    * @param losesSnapshots whether the log is short, and the memtable has many keys or all
    */
   DrillCluster(Plan parent, SubjectFactory factory, Prng prng, boolean losesSnapshots) {
+    this(parent, factory, prng, prng.chance(1, 4) ? 1 : 3, losesSnapshots);
+  }
+
+  DrillCluster(Plan parent, SubjectFactory factory, Prng prng, int nodes, boolean losesSnapshots) {
     this.prng = prng;
     Cluster cluster =
-        DrillPlans.cluster(prng.chance(1, 4) ? 1 : 3, 1, ELECTION_NANOS)
+        DrillPlans.cluster(nodes, 1, ELECTION_NANOS)
             .with(
                 new MemtableFlushPolicy(
                     MemtableFlushPolicy.Mode.ALWAYS,
@@ -106,6 +110,7 @@ final class DrillCluster {
   /** In each table of the running nodes, flips a bit in the first sector whose text matches. */
   void corrupt(Predicate<String> matches) {
     corruptAt(
+        running(),
         payload -> {
           for (int at = 0; at < payload.length(); at += Sectors.PAYLOAD_BYTES) {
             if (matches.test(payload.substring(at, at + Sectors.PAYLOAD_BYTES))) {
@@ -118,15 +123,28 @@ final class DrillCluster {
 
   /** Corrupts the index and Bloom filter that follow a text in a table. */
   void corruptFilterOf(String text) {
-    corruptAt(
-        payload -> {
-          Matcher index = INDEX_ROW.matcher(payload);
-          return payload.contains(text) && index.find(payload.indexOf(text)) ? index.end() : -1;
-        });
+    corruptAt(running(), payload -> filterAfter(payload, text));
   }
 
-  private void corruptAt(ToIntFunction<String> payloadOffset) {
-    for (SimNode node : running()) {
+  /**
+   * Corrupts the first occurrence of a text in each table of one node, and optionally its Bloom
+   * filter.
+   */
+  void corruptTablesOf(int node, String text, boolean losesFilters) {
+    List<SimNode> victim = List.of(world.node(node));
+    if (losesFilters) {
+      corruptAt(victim, payload -> filterAfter(payload, text));
+    }
+    corruptAt(victim, payload -> payload.indexOf(text));
+  }
+
+  private static int filterAfter(String payload, String text) {
+    Matcher index = INDEX_ROW.matcher(payload);
+    return payload.contains(text) && index.find(payload.indexOf(text)) ? index.end() : -1;
+  }
+
+  private void corruptAt(List<SimNode> nodes, ToIntFunction<String> payloadOffset) {
+    for (SimNode node : nodes) {
       for (FileId file : new TreeSet<>(subject(node).neededTables())) {
         String payload = payloadOf(node, file);
         long sector = Math.floorDiv(payloadOffset.applyAsInt(payload), Sectors.PAYLOAD_BYTES);
@@ -188,8 +206,13 @@ final class DrillCluster {
 
   /** Returns the answer, positioned at its payload, if it has the expected code. */
   Optional<ByteBuffer> ask(SimNode node, int command, ByteBuffer payload, int expected) {
+    return ask(node, command, 0, payload, expected);
+  }
+
+  Optional<ByteBuffer> ask(SimNode node, int command, int flags, ByteBuffer payload, int expected) {
     List<Optional<ByteBuffer>> answers = new ArrayList<>();
     new AdministratorLink(world)
+        .withFlags(flags)
         .askOnce(node.id(), command, payload, answer -> answers.add(Optional.ofNullable(answer)));
     await("a command", () -> !answers.isEmpty());
     return answers

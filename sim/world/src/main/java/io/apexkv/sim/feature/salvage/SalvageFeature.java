@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs a {@link SalvageDrill} and a {@link SnapshotDrill} after a run. A drill has its own cluster,
- * because a salvage deletes acknowledged keys and lets replicas diverge, which the run's checks
- * must never excuse.
+ * Runs a {@link SalvageDrill}, a {@link LaggingPeerDrill} and a {@link SnapshotDrill} after a run.
+ * A drill has its own cluster, because a salvage deletes acknowledged keys and lets replicas
+ * diverge, which the run's checks must never excuse.
  */
 public final class SalvageFeature implements Feature {
 
@@ -57,6 +57,9 @@ public final class SalvageFeature implements Feature {
     if (context.isOn(NAME)
         && new SnapshotDrill(context.plan(), context.world().factory(), prng).run()) {
       context.world().mark(GIVEN_UP);
+    }
+    if (context.isOn(NAME)) {
+      new LaggingPeerDrill(context.plan(), context.world().factory(), prng).run();
     }
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.sim.feature.tables;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
@@ -11,6 +12,8 @@ import io.apexkv.sim.world.Violation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Writes ten times as much data as fits into memory, and updates, deletes and reads some of it. Its
@@ -32,6 +35,10 @@ final class LargeDatasetClient extends SimClient {
   private final int maxValueBytes;
   private final long pauseNanos;
   private final int[] writes;
+
+  /** By write that has not failed: its key. */
+  private final Map<Integer, Integer> possibleWrites = new TreeMap<>();
+
   private int filled;
   private int lastWrite;
   private boolean isStopped;
@@ -71,6 +78,9 @@ final class LargeDatasetClient extends SimClient {
     if (isStopped) {
       return;
     }
+    if (world.plan().workload().isDense() && prng.chance(1, 4)) {
+      readStale((int) prng.below(filled + 1));
+    }
     if (writes[key] == UNKNOWN) {
       next();
     } else if (isNew || prng.chance(1, 3)) {
@@ -84,6 +94,7 @@ final class LargeDatasetClient extends SimClient {
 
   private void write(int key, int write) {
     int before = writes[key];
+    possibleWrites.put(write, key);
     writes[key] = UNKNOWN;
     submit(
         core,
@@ -91,6 +102,9 @@ final class LargeDatasetClient extends SimClient {
             ? ClientRequest.delete(key(key))
             : ClientRequest.put(key(key), value(write)),
         outcome -> {
+          if (outcome instanceof Outcome.Failed) {
+            possibleWrites.remove(write);
+          }
           if (!(outcome instanceof Outcome.Unknown)) {
             writes[key] = outcome instanceof Outcome.Failed ? before : write;
           }
@@ -109,6 +123,27 @@ final class LargeDatasetClient extends SimClient {
           checkRead(key, write, outcome);
           then.run();
         });
+  }
+
+  /** A stale read may be of any age, but it returns a whole value that was written to its key. */
+  private void readStale(int key) {
+    submit(
+        core,
+        ClientRequest.get(key(key), ReadFrom.STALE),
+        outcome -> {
+          if (outcome instanceof Outcome.Value found
+              && !isPossible(key, found.bytes())
+              && context.isOn(LsmFeature.NAME)) {
+            throw new Violation(
+                LsmFeature.NAME,
+                "a stale read of stock" + key + " returns a value that the key never had");
+          }
+        });
+  }
+
+  private boolean isPossible(int key, byte[] value) {
+    int write = value.length < Integer.BYTES ? UNKNOWN : ByteBuffer.wrap(value).getInt();
+    return possibleWrites.getOrDefault(write, UNKNOWN) == key && Arrays.equals(value, value(write));
   }
 
   private void checkRead(int key, int write, Outcome outcome) {

@@ -15,8 +15,9 @@ import java.util.List;
  * The reference model of one version of the user table. User 0 is the default user.
  *
  * @param number the version; 0 for a cluster without users
+ * @param secrets how many generations of a secret are valid at a time
  */
-record AclModel(int number, List<UserPermissions> users) {
+record AclModel(int number, List<UserPermissions> users, int secrets) {
 
   static final int USERS = 3;
 
@@ -88,9 +89,11 @@ record AclModel(int number, List<UserPermissions> users) {
 
   static final UserPermissions NOTHING = new UserPermissions(0, null, null, false, null);
 
-  static AclModel open() {
+  static AclModel open(int secrets) {
     return new AclModel(
-        0, List.of(new UserPermissions(0, null, null, false, Permission.ADMIN), NOTHING, NOTHING));
+        0,
+        List.of(new UserPermissions(0, null, null, false, Permission.ADMIN), NOTHING, NOTHING),
+        secrets);
   }
 
   /** The first key after all keys with a prefix. */
@@ -101,7 +104,8 @@ record AclModel(int number, List<UserPermissions> users) {
 
   /** The permissions of a client that authenticated with this generation of the user's secret. */
   UserPermissions of(int user, int secret) {
-    return users.get(user).secret == secret ? users.get(user) : NOTHING;
+    int age = users.get(user).secret - secret;
+    return age >= 0 && age < secrets ? users.get(user) : NOTHING;
   }
 
   AclModel next(Prng prng) {
@@ -115,9 +119,15 @@ record AclModel(int number, List<UserPermissions> users) {
               : null;
       UserPermissions drawn =
           new UserPermissions(secret, prefix(prng), prefix(prng), prng.chance(1, 3), extra);
+      if (secrets > 1 && number > 0 && !next.isEmpty() && prng.chance(1, 2)) {
+        // Only the secret rotates, so no lost permission closes the connections.
+        drawn =
+            new UserPermissions(
+                last.secret + 1, last.reads, last.writes, last.everywhere, last.extra);
+      }
       next.add(number > 0 && prng.chance(1, 3) ? last : drawn);
     }
-    return new AclModel(number + 1, next);
+    return new AclModel(number + 1, next, secrets);
   }
 
   private static @Nullable String prefix(Prng prng) {
@@ -142,8 +152,11 @@ record AclModel(int number, List<UserPermissions> users) {
     for (int user = 0; user < USERS; user++) {
       String name = user == 0 ? UserTable.DEFAULT_NAME : "u" + user;
       roles.add(new RoleRow("r" + user, grants(users.get(user))));
-      List<Secret> secrets = user == 0 ? List.of() : List.of(secret(user, users.get(user).secret));
-      rows.add(new UserRow(user, name, List.of("r" + user), secrets));
+      List<Secret> valid = new ArrayList<>();
+      for (int age = 0; user > 0 && age < secrets; age++) {
+        valid.add(secret(user, users.get(user).secret - age));
+      }
+      rows.add(new UserRow(user, name, List.of("r" + user), valid));
     }
     roles.add(
         new RoleRow(

@@ -35,7 +35,7 @@ final class AuthorizationChecker {
   record Login(int user, int secret, int node) {}
 
   private final RunContext context;
-  private final List<AclModel> all = new ArrayList<>(List.of(AclModel.open()));
+  private final List<AclModel> all = new ArrayList<>();
 
   /** The minimum version of each node. The array is copy-on-write. */
   private int[] minVersions;
@@ -51,6 +51,7 @@ final class AuthorizationChecker {
 
   AuthorizationChecker(RunContext context) {
     this.context = context;
+    all.add(AclModel.open(context.plan().workload().isDense() ? 2 : 1));
     minVersions = new int[context.world().size() + 1];
   }
 

@@ -42,6 +42,10 @@ final class TenantClient extends SimClient implements ClientPort {
   private final UncommonTenantRequests uncommon;
 
   private AuthorizationChecker.Login login = new AuthorizationChecker.Login(0, 0, 0);
+
+  /** The login of the last response. Watch events that precede the next response still use it. */
+  private AuthorizationChecker.Login answeredLogin = login;
+
   private @Nullable ClientConnection connection;
   private int sequence;
   private int sessionsLeft;
@@ -55,7 +59,9 @@ final class TenantClient extends SimClient implements ClientPort {
   private long sentNanos;
 
   /**
-   * @param instance from 0, among the clients of this user; only the first opens sessions
+   * @param instance from 0, among the clients of this user; only the first opens sessions, and
+   *     later ones keep their connections longer. The second also logs in again on an open
+   *     connection
    */
   TenantClient(RunContext context, AuthorizationChecker checker, int user, int instance) {
     super(context.world());
@@ -97,11 +103,22 @@ final class TenantClient extends SimClient implements ClientPort {
     close();
   }
 
-  /** Connects, sometimes with a secret that has been rotated out. */
-  private void connect() {
+  /** Sometimes a secret that has been rotated out. */
+  private int drawSecret() {
     int secret = checker.newest().users().get(user).secret();
     secret -= secret > 0 && prng.chance(1, 4) ? 1 : 0;
-    login = new AuthorizationChecker.Login(user, secret, 1 + (int) prng.below(world.size()));
+    secret -= secret > 0 && checker.newest().secrets() > 1 && prng.chance(1, 2) ? 1 : 0;
+    return secret;
+  }
+
+  /** Several clients of a user mostly share a node, which caches state by user. */
+  private void connect() {
+    int secret = drawSecret();
+    boolean isShared = world.plan().workload().isDense() && prng.chance(3, 4);
+    login =
+        new AuthorizationChecker.Login(
+            user, secret, 1 + (isShared ? user % world.size() : (int) prng.below(world.size())));
+    answeredLogin = login;
     connection = world.clients().connect(context.endpoint(user), login.node(), this);
     armTimeout();
   }
@@ -132,6 +149,10 @@ final class TenantClient extends SimClient implements ClientPort {
   private void ask(ClientConnection through) {
     if (through != connection) {
       return;
+    }
+    if (instance == 1 && prng.chance(1, 8)) {
+      login = new AuthorizationChecker.Login(user, drawSecret(), login.node());
+      through.logIn(principal());
     }
     TenantRequest request = next();
     Subject subject = world.node(login.node()).subject();
@@ -173,9 +194,10 @@ final class TenantClient extends SimClient implements ClientPort {
         request != null
             && ClientFrame.sequence(answer, 0) == sequence
             && ClientFrame.flags(answer, 0) == 0;
+    answeredLogin = isAnswer ? login : answeredLogin;
     // A session's cached results were authorized when created, whatever the permissions are now.
     if (request == null || !isAnswer || request.category() != Category.OWN_SESSION) {
-      checker.checkNoLeak(login, frame);
+      checker.checkNoLeak(answeredLogin, frame);
     }
     if (request == null || !isAnswer) {
       return;
@@ -183,7 +205,7 @@ final class TenantClient extends SimClient implements ClientPort {
     pendingRequest = null;
     sequence++;
     checkResponse(request, answer);
-    if (prng.chance(1, 12)) {
+    if (prng.chance(1, 12 << (2 * instance))) {
       reconnect();
     } else {
       later(thinkNanos(prng, MEAN_THINK_NANOS), () -> ask(from));

@@ -8,6 +8,8 @@ import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.ClientPort;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -20,6 +22,7 @@ final class BlockingClient implements ClientPort {
   private boolean isConnected;
   private int sequence;
   private @Nullable ByteBuffer response;
+  private final List<Integer> answered = new ArrayList<>();
 
   BlockingClient(World world, int node, long timeoutNanos) {
     this.world = world;
@@ -46,6 +49,27 @@ final class BlockingClient implements ClientPort {
     return Optional.ofNullable(response);
   }
 
+  /**
+   * Pipelines requests without flags. Returns their positions, in the order of the responses that
+   * came.
+   */
+  List<Integer> pipeline(List<Probe> requests) {
+    if (call(ClientCommand.PING, new byte[0]).isEmpty() || connection == null) {
+      return List.of();
+    }
+    int first = sequence + 1;
+    answered.clear();
+    for (Probe request : requests) {
+      world
+          .clients()
+          .request(
+              connection, RawFrames.frame(request.command(), 0, ++sequence, request.payload()));
+    }
+    await(() -> answered.size() == requests.size());
+    close();
+    return answered.stream().map(each -> each - first).toList();
+  }
+
   private void await(BooleanSupplier condition) {
     long deadline = world.nowNanos() + timeoutNanos;
     while (connection != null && !condition.getAsBoolean() && world.queue().stepUntil(deadline)) {}
@@ -67,6 +91,7 @@ final class BlockingClient implements ClientPort {
   @Override
   public void received(ClientConnection from, byte[] frame) {
     ByteBuffer answer = ByteBuffer.wrap(frame);
+    answered.add(ClientFrame.sequence(answer, 0));
     if (response == null && ClientFrame.sequence(answer, 0) == sequence) {
       response = answer;
     }

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The check {@code validation}: a healed node answers each invalid request with the error that the
@@ -34,6 +35,8 @@ public final class ValidationFeature implements Feature {
   private static final String NAME = SimClient.VALIDATION;
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
   private static final int ATTEMPTS = 3;
+  private static final String ORDER = "connection-order";
+  private static final int PIPELINE_DEPTH = 32;
 
   /** Longer than a node may take to answer, also without a leader. */
   static final long TIMEOUT_NANOS = 5_000_000_000L;
@@ -68,7 +71,7 @@ public final class ValidationFeature implements Feature {
   @Override
   public void settle() {
     List<SimNode> nodes = context.coreNodes();
-    if (!context.isOn(NAME)
+    if (!(context.isOn(NAME) || context.isOn(ORDER))
         || nodes.isEmpty()
         || context.world().exempts(Exemption.PROBES_ON_FULL_DISK, context.isSomeDiskFull())
         || context.isMemoryFull()) {
@@ -88,11 +91,27 @@ public final class ValidationFeature implements Feature {
           .ifPresent(users -> probes.addAll(AdminProbes.ofUsers(users)));
     }
     for (Probe probe : probes) {
-      if (!check(node, client, probe)) {
+      if (!context.isOn(NAME) || !check(node, client, probe)) {
         break;
       }
     }
     client.close();
+    if (context.isOn(ORDER) && context.plan().workload().has(ExtraWorkload.UNCOMMON_REQUESTS)) {
+      checkOrder(node, client);
+    }
+  }
+
+  /** Mixes commands of sessions and histories, which wait for the log, with immediate errors. */
+  private void checkOrder(SimNode node, BlockingClient client) {
+    List<Probe> all = DataProbes.of(context.plan().cluster());
+    List<Probe> requests =
+        IntStream.range(0, PIPELINE_DEPTH)
+            .mapToObj(_ -> all.get((int) prng.below(all.size())))
+            .toList();
+    List<Integer> order = client.pipeline(requests);
+    if (!order.equals(IntStream.range(0, order.size()).boxed().toList())) {
+      throw new Violation(ORDER, "node " + node.id() + " answers a pipeline in the order " + order);
+    }
   }
 
   /** Returns false if the node has stopped serving. */

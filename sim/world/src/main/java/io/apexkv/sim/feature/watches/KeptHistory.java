@@ -1,7 +1,9 @@
 package io.apexkv.sim.feature.watches;
 
 import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.world.AppliedChange;
+import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import java.util.Arrays;
 import java.util.TreeMap;
@@ -35,6 +37,9 @@ final class KeptHistory {
   private final TreeMap<String, Integer> longestValues;
   private long changedBytes;
 
+  /** The last change, until {@link #checkLastChange} has seen it. */
+  private @Nullable AppliedChange unchecked;
+
   /**
    * @param promisedBytes of changes that the process has memory for in any case
    * @param longestValues by key, shared by all processes: no previous value is longer
@@ -51,6 +56,7 @@ final class KeptHistory {
   }
 
   void applied(AppliedChange change) {
+    unchecked = change;
     String value = change.value();
     int length = value == null ? 0 : value.length();
     changes[change.group()].addLast(change.version());
@@ -62,6 +68,22 @@ final class KeptHistory {
             + longestValues.merge(change.key(), length, Math::max);
   }
 
+  /** Finds a silent gap at once, even if no watch resumes just before it. */
+  void checkLastChange(Subject subject) {
+    AppliedChange change = unchecked;
+    unchecked = null;
+    if (change != null && !subject.replica(change.group()).accountsForChange(change.version())) {
+      throw new Violation(
+          WatchedChanges.NAME,
+          "node "
+              + node
+              + " neither keeps nor reports as gone the change of "
+              + change.key()
+              + " with version "
+              + change.version());
+    }
+  }
+
   void loaded(int group, long index) {
     loaded[group] = index;
   }
@@ -69,6 +91,7 @@ final class KeptHistory {
   /** The process has made or dropped its replica. */
   void beginsAnew(int group) {
     watchedSince[group] = NOT_WATCHED;
+    unchecked = null;
   }
 
   /** The process serves a watch, and has applied the log so far. */

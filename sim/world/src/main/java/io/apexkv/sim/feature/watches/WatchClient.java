@@ -63,7 +63,10 @@ final class WatchClient extends SimClient {
 
   @Override
   public void start() {
-    later(prng.below(200 * MILLI), this::open);
+    // Until the first watch, the replicas record no changes.
+    later(
+        prng.below(200 * MILLI) + (world.plan().workload().isDense() ? 400 * MILLI : 0),
+        this::open);
   }
 
   /** It goes on until it is closed, and from now on reads as fast as it can. */

@@ -41,7 +41,14 @@ final class WatchObserver implements WorldObserver {
   @Override
   public void flushed(SimNode node) {
     Subject subject = node.subject();
-    if (subject == null || (histories[node.id()] != null && lives[node.id()] == node.lives())) {
+    if (subject == null) {
+      return;
+    }
+    KeptHistory known = histories[node.id()];
+    if (known != null && lives[node.id()] == node.lives()) {
+      if (judges) {
+        known.checkLastChange(subject);
+      }
       return;
     }
     Cluster cluster = world.plan().cluster();
