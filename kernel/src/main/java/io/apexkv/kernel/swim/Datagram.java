@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  * Round, prober and target name the probe that the datagram belongs to. Unused accusers are 0.
  * Reserved bytes are written as 0 and not read.
  */
-final class Datagram {
+public final class Datagram {
 
   /** To the target, from the prober or from a helper: answer me. */
   static final int PING = 1;
@@ -55,7 +55,7 @@ final class Datagram {
   private Datagram() {}
 
   /** Whether these bytes are a datagram of this cluster, from this sender to this receiver. */
-  static boolean isValid(
+  public static boolean isValid(
       ByteBuffer buffer, int offset, int length, ClusterId cluster, int sender, int receiver) {
     if (length < HEAD_BYTES
         || length > MAX_BYTES

@@ -103,7 +103,7 @@ class MutantCatalogTest {
       textBlock =
           """
           durability  | durable      | 5: unknown check 'durable'. Use one of: authorized,
-          durability  | replay       | 5: the check 'replay' cannot hunt a mutant alone
+          durability  | log-matching | 5: the check 'log-matching' cannot hunt a mutant alone
           power-loss  | flood        | 6: unknown fault family 'flood'
           rule:       | law:         | 4: found 'law: Doors open.', expected 'bug:'
           rule:       | bug:         | 4: 'bug:' occurs twice

@@ -12,7 +12,8 @@ import java.util.function.BiPredicate;
 /** Runs a plan inside the class loader that has the probes of {@link SearchFindingsTest}. */
 public final class ProbedRun implements BiPredicate<String, String> {
   /** These checks use separate clusters or inputs, which must not count as reaching a path. */
-  private static final Set<String> DRILLS = Set.of("cost", "salvaged", "zone-loss", "decoders");
+  private static final Set<String> DRILLS =
+      Set.of("cost", "salvaged", "zone-loss", "decoders", "fault-free");
 
   private static final ThreadLocal<Set<String>> REACHED = ThreadLocal.withInitial(TreeSet::new);
 

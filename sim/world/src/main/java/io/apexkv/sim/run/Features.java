@@ -27,7 +27,9 @@ import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.feature.users.UserFeature;
 import io.apexkv.sim.feature.validation.DecoderFeature;
+import io.apexkv.sim.feature.validation.FaultFreeFeature;
 import io.apexkv.sim.feature.validation.KeyCountFeature;
+import io.apexkv.sim.feature.validation.RejectionFeature;
 import io.apexkv.sim.feature.validation.ValidationFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;
 import io.apexkv.sim.marks.KnobMark;
@@ -75,6 +77,8 @@ public final class Features {
           CostFeature.KIND,
           SalvageFeature.KIND,
           ZoneLossFeature.KIND,
+          FaultFreeFeature.KIND,
+          RejectionFeature.KIND,
           ValidationFeature.KIND,
           LeakFeature.KIND,
           DecoderFeature.KIND,

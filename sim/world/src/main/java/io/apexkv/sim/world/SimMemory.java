@@ -73,7 +73,7 @@ final class SimMemory implements Memory {
     ByteBuffer chunk = pool.free.pollLast();
     if (chunk == null) {
       chunk = ByteBuffer.allocate(pool.chunkBytes);
-      chunk.put(0, POISON);
+      Arrays.fill(chunk.array(), POISON[0]);
     }
     held.add(chunk);
     return chunk;
