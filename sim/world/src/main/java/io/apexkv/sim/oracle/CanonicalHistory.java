@@ -1,5 +1,9 @@
 package io.apexkv.sim.oracle;
 
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -74,6 +78,36 @@ public final class CanonicalHistory extends Oracle {
       commitTerms.get(group).add(term);
     }
     return news;
+  }
+
+  /** A follower may acknowledge only its leader's entries, because the leader counts them. */
+  void acknowledges(SimNode follower, SimNode leader, int group, long term, long index) {
+    ReplicaView own = inTerm(follower, group, term);
+    ReplicaView led = inTerm(leader, group, term);
+    if (own == null || led == null || !led.leads() || index == 0 || index > own.lastIndex()) {
+      return;
+    }
+    if (index > led.lastIndex()
+        || (Math.min(own.termAt(index), led.termAt(index)) > 0
+            && own.termAt(index) != led.termAt(index))) {
+      throw violation(
+          "node "
+              + follower.id()
+              + " in group "
+              + group
+              + " acknowledges an entry "
+              + index
+              + " that its leader lacks");
+    }
+  }
+
+  private static @Nullable ReplicaView inTerm(SimNode node, int group, long term) {
+    Subject subject = node.subject();
+    if (subject == null || subject.bootId() == 0 || node.isOutdated()) {
+      return null;
+    }
+    ReplicaView view = subject.replica(group);
+    return view.term() == term ? view : null;
   }
 
   /** The entries at and above an index exist nowhere any more. */

@@ -436,10 +436,14 @@ public final class Oracles implements WorldObserver {
       if (neverBack.isOn) {
         spoken(node.id(), frames, at);
       }
-      if (durability.isOn && frames.get(at + 9) == APPEND_ANSWER && frames.get(at + BODY) == 1) {
+      if (frames.get(at + 9) == APPEND_ANSWER && frames.get(at + BODY) == 1) {
         int group = (int) frames.getLong(at + 32);
-        if (mode(group) != DurabilityMode.UNSAFE) {
-          durability.acknowledges(node.id(), group, frames.getLong(at + BODY + 8));
+        long index = frames.getLong(at + BODY + 8);
+        if (durability.isOn && mode(group) != DurabilityMode.UNSAFE) {
+          durability.acknowledges(node.id(), group, index);
+        }
+        if (canonical.isOn) {
+          canonical.acknowledges(node, world.node(peer), group, frames.getLong(at + 56), index);
         }
       }
     }
