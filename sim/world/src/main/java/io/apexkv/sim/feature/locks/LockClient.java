@@ -31,6 +31,9 @@ final class LockClient extends SimClient {
   private static final String COUNTER = "l{lock}n";
   private static final List<String> LEASES = List.of("l{lease}1", "l{lease}2");
   private static final List<String> LEASED = List.of("l{lease}a", "l{lease}b", "l{lease}c");
+  private static final String COLD_LEASE = "l{lease}cold";
+  private static final String COLD_KEY = "l{lease}z";
+  private static final Duration COLD_TTL = Duration.ofSeconds(1);
   private static final long MEAN_THINK_NANOS = 30_000_000;
   private static final int LOSES_ONE_IN = 40;
 
@@ -63,6 +66,9 @@ final class LockClient extends SimClient {
   public void start() {
     think(this::useLock);
     think(this::useLease);
+    if (hasColdLease()) {
+      think(this::grantColdLease);
+    }
   }
 
   @Override
@@ -77,6 +83,9 @@ final class LockClient extends SimClient {
     Transaction deletions = new Transaction();
     LEASES.forEach(deletions::delete);
     LEASED.forEach(deletions::delete);
+    if (hasColdLease()) {
+      deletions.delete(COLD_LEASE).delete(COLD_KEY);
+    }
     invoke(deletions, outcome -> {});
   }
 
@@ -144,6 +153,40 @@ final class LockClient extends SimClient {
     } else {
       invoke(onLease(choice), then);
     }
+  }
+
+  private boolean hasColdLease() {
+    return number == 0 && world.plan().workload().isDense();
+  }
+
+  /** The other leases change so often that their keys hardly ever leave the memtable. */
+  private void grantColdLease() {
+    invoke(
+        new Transaction().grant(COLD_LEASE, COLD_TTL),
+        outcome -> {
+          if (outcome instanceof TransactionResult granted) {
+            long id = granted.get(0).version();
+            useColdLease(
+                id, new Transaction().inLease(COLD_LEASE, id).putLeased(COLD_KEY, newValue()));
+          } else {
+            think(this::grantColdLease);
+          }
+        });
+  }
+
+  private void useColdLease(long id, Transaction use) {
+    Transaction own = new Transaction().inLease(COLD_LEASE, id);
+    Transaction next = prng.chance(1, 8) ? own.revoke(COLD_LEASE) : own.renew(COLD_LEASE, COLD_TTL);
+    invoke(
+        use,
+        outcome -> {
+          think(() -> invoke(new Transaction().timeToLive(COLD_KEY), _ -> {}));
+          if (outcome instanceof TransactionResult) {
+            later(1 + prng.below(COLD_TTL.toNanos() / 3), () -> useColdLease(id, next));
+          } else {
+            think(this::grantColdLease);
+          }
+        });
   }
 
   /** A write that takes a key out of its lease. */
