@@ -50,6 +50,7 @@ final class Focus {
     options.put(SwarmOption.TINY_KNOBS, 90);
     often(SwarmOption.TABLES);
     sometimes(SwarmOption.READ_LEASES);
+    clients.put(ExtraWorkload.INSPECTIONS, 25);
     Planner.SWARM_FAULTS.forEach(kind -> faults.put(kind, COMMON_FAULTS.contains(kind) ? 70 : 3));
   }
 

@@ -115,8 +115,8 @@ public enum Profile {
       new Focus()
           .always(SwarmOption.TABLES, SwarmOption.TRANSACTIONS)
           .sometimes(COST)
-          .clients(SCANS)
-          .someClients(LOCKS, HIDDEN_KEYS, REDIS_CLAUSES)
+          .clients(SCANS, LOCKS)
+          .someClients(HIDDEN_KEYS, REDIS_CLAUSES)
           .groups(1, 1)
           .faults(LATE_ENGINE, CRASH_WRITING, POWER_LOSS, DISK_ERROR, TRANSFER)
           .steps(FLUSHING, COMPACTED, SNAPSHOTTING, FETCHING)),
@@ -160,6 +160,7 @@ public enum Profile {
           .inHalf(SwarmOption.HISTORY, KEYSPACES)
           .clients(ExtraWorkload.USERS, INSPECTIONS)
           .limits(Profile::withFewSessionsInHalf)
+          .alwaysFault(CRASH, POWER_LOSS)
           .faults(ONE_WAY_PARTITION, SLOW_LINK, DELAY)
           .steps(USER_REQUEST, FORWARDING, RECOVERED)),
   TRANSACTIONS(
@@ -182,8 +183,10 @@ public enum Profile {
   READS(
       new Focus()
           .often(READ_LEASES, LEVEL_3)
-          .sometimes(SwarmOption.HISTORY, SwarmOption.TRANSACTIONS)
-          .someClients(REPLICA_READS, SCANS)
+          .sometimes(SwarmOption.HISTORY)
+          .often(SwarmOption.TRANSACTIONS)
+          .clients(SCANS)
+          .someClients(REPLICA_READS)
           .plainRate(1_200)
           .faults(SLOW_LINK, DEPOSE, CLOCK_DRIFT, TRANSFER, ONE_WAY_PARTITION, DELAY, STOP)
           .steps(FORWARDING, HANDING_OVER, ELECTED, COMMITTING)),
