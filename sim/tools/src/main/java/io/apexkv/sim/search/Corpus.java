@@ -1,6 +1,7 @@
 package io.apexkv.sim.search;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.plan.Profile;
 import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.plan.Variants;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The plans that a search keeps: for each coverage <em>target</em>, the cheapest plan that reached
@@ -24,6 +27,9 @@ public final class Corpus implements Serializable {
   private static final long serialVersionUID = 1;
 
   private static final String RESOURCE = "corpus.txt";
+
+  /** These seeds have each profile twice. Coverage alone would drop their dense workloads. */
+  private static final int PROFILE_SEEDS = 58;
 
   /** A code probe is worth this many abstract states, which are reached more often by chance. */
   private static final int PROBE_WEIGHT = 8;
@@ -48,11 +54,16 @@ public final class Corpus implements Serializable {
   /** The plans of the regression corpus that is built into this program. */
   public static List<SwarmConfig> packaged() {
     try (InputStream file = Objects.requireNonNull(Corpus.class.getResourceAsStream(RESOURCE))) {
-      return new String(file.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .map(Variants::parseRecipe)
-          .toList();
+      Stream<SwarmConfig> selected =
+          new String(file.readAllBytes(), StandardCharsets.UTF_8)
+              .lines()
+              .filter(line -> !line.startsWith("#"))
+              .map(Variants::parseRecipe);
+      Stream<SwarmConfig> profiles =
+          LongStream.rangeClosed(1, PROFILE_SEEDS)
+              .filter(seed -> Profile.of(seed) != Profile.MIXED)
+              .mapToObj(SwarmConfig::plain);
+      return Stream.concat(selected, profiles).distinct().toList();
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
