@@ -23,6 +23,9 @@ class ModelsTest {
   /** TLC's exit code when an invariant does not hold. */
   private static final int VIOLATED = 12;
 
+  /** Its exit code when a temporal property does not hold. */
+  private static final int STARVED = 13;
+
   /**
    * A model, and how to run TLC on it.
    *
@@ -35,6 +38,8 @@ class ModelsTest {
   private static final Model MEMBERSHIP = new Model("Membership", "1", 1);
   private static final Model RANGE_REPAIR = new Model("RangeRepair", "1", 1);
   private static final Model TWO_PHASE_COMMIT = new Model("TwoPhaseCommit", "1", 1);
+  private static final Model READS = new Model("CrossPartitionRead", "1", 1);
+  private static final Model HOLDS = new Model("ReadHolds", "1", 1);
 
   @TempDir private Path folder;
 
@@ -127,6 +132,43 @@ class ModelsTest {
   })
   void eachBugOfTwoPhaseCommitIsFound(String name, String invariant) throws Exception {
     check(TWO_PHASE_COMMIT, VIOLATED, invariant + " is violated", bug(name));
+  }
+
+  @Test
+  void aValidatedReadShowsOneInstant() throws Exception {
+    check(READS, 0, "No error has been found", bug("none"));
+    check(READS, 0, "No error has been found", "MaxWrites = 4", "MaxElections = 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ValidateIgnoresIntent",
+        "IgnoresExpiry",
+        "SkipsReadIndex",
+        "IgnoresEpoch",
+        "IgnoresRound"
+      })
+  void eachBugOfCrossPartitionReadsIsFound(String name) throws Exception {
+    check(READS, VIOLATED, "OneInstant is violated", bug(name));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NoBarrier", "ComparesValues"})
+  void theBugsOfReadsThatNeedSeveralWritesAreFound(String name) throws Exception {
+    check(
+        READS, VIOLATED, "OneInstant is violated", bug(name), "MaxWrites = 4", "MaxElections = 0");
+  }
+
+  @Test
+  void holdsStarveNobody() throws Exception {
+    check(HOLDS, 0, "No error has been found", bug("none"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NoHolds", "NeverYields", "AlwaysYields", "WaitsForLaterHolds"})
+  void eachBugOfHoldsIsFound(String name) throws Exception {
+    check(HOLDS, STARVED, "Temporal properties were violated", bug(name));
   }
 
   private static String bug(String name) {
