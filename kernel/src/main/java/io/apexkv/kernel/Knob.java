@@ -195,7 +195,12 @@ public enum Knob {
   /** Keys and timestamps in one anti-entropy response. */
   ANTI_ENTROPY_LIST_BYTES(32 << 10),
   /** Items in one anti-entropy response. */
-  ANTI_ENTROPY_FETCH_BYTES(256 << 10);
+  ANTI_ENTROPY_FETCH_BYTES(256 << 10),
+
+  // Cross-partition reads.
+
+  /** Results after which a partition ends its page. */
+  READ_PAGE_BYTES(1 << 20);
 
   /** Which nodes must agree on a knob's value. */
   public enum Scope {

@@ -116,6 +116,8 @@ public final class Authorizer {
           ofOperation(Grant.DEFAULT_KEYSPACE, command, payload);
       case ClientCommand.TXN -> ofTransaction(shortClauses, payload);
       case ClientCommand.READ_TXN -> ofTransaction(Clauses.forBytes(end - payload), payload);
+      case ClientCommand.LONG_READ ->
+          payload == end ? needs(Permission.READ) : refusal(ClientCommand.READ_TXN, payload);
       case ClientCommand.COUNT_KEYS ->
           permissions.hasPrefix(Permission.READ, Grant.DEFAULT_KEYSPACE, frame, payload, 0)
               ? null

@@ -23,6 +23,7 @@ import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryDemand;
+import io.apexkv.kernel.txn.ReadCoordinator;
 import io.apexkv.kernel.txn.TxnCoordinator;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -56,6 +57,7 @@ public final class KeyRequests implements CommandHandler {
   private final Routes routes;
   private final ReplicaReads replicaReads;
   private final TxnCoordinator coordinator;
+  private final ReadCoordinator readCoordinator;
   private final int maxValueBytes;
   private final Placement placement;
 
@@ -79,7 +81,9 @@ public final class KeyRequests implements CommandHandler {
       GroupServices services,
       Routes routes,
       ReplicaReads replicaReads,
-      TxnCoordinator coordinator) {
+      TxnCoordinator coordinator,
+      ReadCoordinator readCoordinator) {
+    this.readCoordinator = readCoordinator;
     this.coordinator = coordinator;
     this.traces = traces;
     this.answers = answers;
@@ -105,6 +109,7 @@ public final class KeyRequests implements CommandHandler {
         writeInSession(request, frame, offset, length);
       }
       case ClientCommand.READ_TXN -> readTransaction(request, frame, offset, length);
+      case ClientCommand.LONG_READ -> longRead(request, frame, offset, length);
       case ClientCommand.COUNT_KEYS -> countKeys(request, frame, offset, length);
       case ClientCommand.LONG_TXN, ClientCommand.PREFETCH_TXN ->
           longTransaction(request, frame, offset, length);
@@ -169,6 +174,17 @@ public final class KeyRequests implements CommandHandler {
     }
   }
 
+  /** Its results stay on the client's node, so it is never forwarded. */
+  private void longRead(Request request, ByteBuffer frame, int offset, int length) {
+    if (!maps.map().allows(FeatureGate.CROSS_PARTITION_READS) || request.forwarded()) {
+      answers.error(request, "UNSUPPORTED: LONG_READ needs level 4; use READ_TXN");
+    } else if (length == PAYLOAD) {
+      readCoordinator.sendNextPiece(request);
+    } else {
+      readTransaction(request, frame, offset, length);
+    }
+  }
+
   private void readTransaction(Request request, ByteBuffer frame, int offset, int length) {
     Clauses clauses = Clauses.forBytes(length - PAYLOAD);
     if (answers.refuses(
@@ -178,7 +194,7 @@ public final class KeyRequests implements CommandHandler {
         || answers.refuses(request, partitionsProblem(clauses))) {
       return;
     }
-    if (clauses.isReadOnly() && spansPartitions) {
+    if (clauses.isReadOnly() && (spansPartitions || request.command == ClientCommand.LONG_READ)) {
       coordinate(request, clauses, offset, length);
     } else if (clauses.isReadOnly()) {
       readKeys(request, clauses, offset, length);
@@ -198,9 +214,30 @@ public final class KeyRequests implements CommandHandler {
     }
   }
 
-  /** A cross-partition transaction without a session. Even a read takes log entries. */
+  /** Whether a cross-partition transaction runs without two-phase commit. */
+  private boolean isLockFree(Clauses clauses) {
+    return clauses.isReadOnly() && maps.map().allows(FeatureGate.CROSS_PARTITION_READS);
+  }
+
+  /**
+   * Any node can coordinate a read. A library is redirected, so that it leaves an isolated node.
+   */
+  private void readAcross(Request request, Clauses clauses, int offset, int length) {
+    GroupService first = services.get(placement.groupOf(request.keyHash));
+    if (request.ordered()
+        || (!request.forwarded() && first.raft().isLeader())
+        || routes.lead(request, first.number(), true, clauses.buffer(), offset, length) != null) {
+      readCoordinator.begin(request, first, clauses);
+    }
+  }
+
+  /** A cross-partition transaction without a session. */
   private void coordinate(Request request, Clauses clauses, int offset, int length) {
     request.keyHash = Placement.hash(clauses.buffer(), clauses.keyOffset(0), clauses.keyLength(0));
+    if (isLockFree(clauses)) {
+      readAcross(request, clauses, offset, length);
+      return;
+    }
     GroupService group =
         routes.lead(
             request, placement.groupOf(request.keyHash), false, clauses.buffer(), offset, length);
@@ -227,6 +264,10 @@ public final class KeyRequests implements CommandHandler {
     long groupNumber = groupOf(request, code, frame);
     if (frame.getLong(payload) != groupNumber) {
       answers.error(request, "WRONG_GROUP: the key is in group " + groupNumber);
+      return;
+    }
+    if (spansPartitions && isLockFree(transaction.clauses())) {
+      readAcross(request, transaction.clauses(), offset, length); // a retry reads again
       return;
     }
     GroupService group = routes.lead(request, groupNumber, false, frame, offset, length);
@@ -391,7 +432,8 @@ public final class KeyRequests implements CommandHandler {
     if (!spansPartitions) {
       return null;
     }
-    if (clauses.count() > Clauses.MOST) {
+    if (clauses.count() > Clauses.MOST
+        && !(isLockFree(clauses) && maps.map().policy().crossPartitionTransactions())) {
       return clauses.groupsProblem(placement);
     }
     if (!maps.map().policy().crossPartitionTransactions()) {

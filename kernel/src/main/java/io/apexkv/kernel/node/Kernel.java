@@ -577,6 +577,8 @@ public final class Kernel implements Inputs {
     frontend.watches.forEachHeldResource(visitor);
     visitor.accept("buffered blocks", clients.kept.usedBlocks());
     visitor.accept("bytes of cross-partition transactions", frontend.coordinator.reservedBytes());
+    visitor.accept("bytes of cross-partition reads", frontend.readCoordinator.reservedBytes());
+    visitor.accept("bytes of read sets", frontend.readSets.bytes());
     visitor.accept("pending reads", replicas.services.reads().size());
     visitor.accept("bytes of accepted entries", storage.slabs.acceptedBytes());
   }

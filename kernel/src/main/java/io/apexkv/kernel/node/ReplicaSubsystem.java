@@ -54,8 +54,7 @@ final class ReplicaSubsystem {
     ProposalGate.Factory gates =
         new ProposalGate.Factory(config, clock, life, slabs, budgets, pause);
     appliers = new ApplyScheduler(clock, raft.groups, raft.log, storage.snapshots, slabs);
-    histories =
-        new Histories(config.placement(), clock, node.pools().memory(), clients.link, outbox);
+    histories = new Histories(config, clock, node.pools().memory(), clients.link, outbox);
     services =
         new GroupServices(
             config,

@@ -20,6 +20,7 @@ import io.apexkv.kernel.commands.Descriptions;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
 import io.apexkv.kernel.commands.LegacyBackupRequests;
+import io.apexkv.kernel.commands.ReadStepRequests;
 import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
 import io.apexkv.kernel.commands.RescueRequests;
@@ -40,10 +41,12 @@ import io.apexkv.kernel.route.HeldRequests;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.txn.ReadCoordinator;
 import io.apexkv.kernel.txn.StepCalls;
 import io.apexkv.kernel.txn.TxnCoordinator;
 import io.apexkv.kernel.txn.TxnRecovery;
 import io.apexkv.kernel.txn.TxnReporter;
+import io.apexkv.kernel.watch.ReadSets;
 import java.util.List;
 
 /** Parses and routes requests, and serves them in each flush. */
@@ -58,6 +61,8 @@ final class RequestSubsystem {
   final Requests requests;
   final StepCalls steps;
   final TxnCoordinator coordinator;
+  final ReadCoordinator readCoordinator;
+  final ReadSets readSets;
   private final TxnRecovery txnRecovery;
   private final NodeContext node;
   private final StorageSubsystem storage;
@@ -120,12 +125,25 @@ final class RequestSubsystem {
     clients.forwardAnswers.onLoopback(steps::answered);
     coordinator = new TxnCoordinator(config, node.seed(), clock, life, steps, admission, answers);
     txnRecovery = new TxnRecovery(config, clock, life, services, coordinator);
+    readSets = replicas.histories.readSets;
+    readCoordinator =
+        new ReadCoordinator(config, node.seed(), clock, life, steps, readSets, admission, answers);
     KeyRequests keys =
-        new KeyRequests(config, traces, answers, maps, services, routes, replicaReads, coordinator);
+        new KeyRequests(
+            config,
+            traces,
+            answers,
+            maps,
+            services,
+            routes,
+            replicaReads,
+            coordinator,
+            readCoordinator);
     List<CommandHandler> others =
         List.of(
             new RevisionRequests(limits, answers, maps, routes, keys, replicaReads),
             new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces),
+            new ReadStepRequests(answers, routes, replicas.histories),
             new TxnStepRequests(config, answers, routes, coordinator),
             new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
             new UserRequests(limits, life, answers, routes, maps, users),
@@ -190,6 +208,7 @@ final class RequestSubsystem {
     storage.lsm.poll(node.clock().nowNanos(), storage.wal.notes().durableLevel());
     replicas.appliers.beginFlush();
     replicas.services.flushDamagedReads();
+    readSets.flush();
     held.flush(requests);
     replicaReads.flush(requests);
     clients.forwards.flush(requests);
@@ -201,6 +220,7 @@ final class RequestSubsystem {
     }
     txnRecovery.flush();
     coordinator.flush();
+    readCoordinator.flush();
     boolean hadSteps = steps.flush(requests);
     storage.diskSpace.applied(usedBytes);
     storage.lsm.served(usedBytes);
@@ -246,6 +266,8 @@ final class RequestSubsystem {
     long deadline =
         Math.min(clients.forwards.nextDeadlineNanos(nowNanos), held.nextDeadlineNanos());
     deadline = Math.min(deadline, replicaReads.nextDeadlineNanos());
+    deadline = Math.min(deadline, readCoordinator.nextDeadlineNanos());
+    deadline = Math.min(deadline, readSets.nextDeadlineNanos());
     deadline =
         Math.min(
             deadline, Math.min(coordinator.nextDeadlineNanos(), txnRecovery.nextDeadlineNanos()));

@@ -14,6 +14,7 @@ import io.apexkv.kernel.state.TtlReset;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.watch.ReadSet;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -125,6 +126,20 @@ final class ExpiryTicks {
       awaited[lane] = tickIndex;
     }
     return awaited[lane];
+  }
+
+  /** Like {@link #indexFor}, for a step of a cross-partition read. */
+  long indexForStep(Request read, long applied, ReadSet set, boolean isValidating) {
+    long freshIndex = raft.time().outage().lasts() ? freshIndex(read, applied) : 0;
+    if (freshIndex > 0 || engine.firstExpiryMillis() == Items.NEVER) {
+      return freshIndex;
+    }
+    long nowMillis = nowMillis();
+    boolean needsTick = isValidating ? set.expiryMillis() <= nowMillis : set.readsTtl();
+    if (!needsTick || nowMillis <= sessions.logTimeMillis()) {
+      return 0;
+    }
+    return nowMillis <= tickMillis || append(nowMillis) ? tickIndex : REFUSED;
   }
 
   /** A reported TTL counts from a committed time, so that it never grows under a later leader. */

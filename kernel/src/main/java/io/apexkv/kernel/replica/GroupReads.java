@@ -10,6 +10,8 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.ReadSlot;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.watch.ReadSet;
+import io.apexkv.kernel.wire.ReadStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +20,8 @@ import java.util.Comparator;
  * A group's linearizable reads: each waits for Raft's confirmation, and then for its read index.
  */
 public final class GroupReads implements Applier.Reads {
+  private static final String NO_TICK =
+      "BUSY: the key is due to expire, but the log takes no entry now; read again";
 
   final KeyLocks locks;
   private final Applier applier;
@@ -70,12 +74,29 @@ public final class GroupReads implements Applier.Reads {
   public void add(Request request, ByteBuffer buffer, int keyOffset, int keyLength) {
     long tick = ticks.indexFor(request, applier.applied(), buffer, keyOffset, keyLength);
     if (tick == ExpiryTicks.REFUSED) {
-      answers.error(
-          request, "BUSY: the key is due to expire, but the log takes no entry now; read again");
+      answers.error(request, NO_TICK);
       return;
     }
     int slot = keep(request, buffer, keyOffset, keyLength);
     raft.registerRead(clock.nowNanos(), Math.max(tick, dependencies.indexFor(slot)), slot);
+  }
+
+  /** Registers a step of a cross-partition read. Its VALIDATE confirms leadership for all steps. */
+  public void addStep(Request request, ReadStep step, ReadSet set, ByteBuffer frame, int payload) {
+    boolean isValidating = step.code() == ReadStep.VALIDATE;
+    long tickIndex = ticks.indexForStep(request, applier.applied(), set, isValidating);
+    if (tickIndex == ExpiryTicks.REFUSED) {
+      answers.error(request, NO_TICK);
+      return;
+    }
+    int slot = keep(request, frame, payload, ReadStep.CLAUSES);
+    if (isValidating || !raft.leadsUpToDate()) {
+      raft.registerRead(clock.nowNanos(), tickIndex, slot);
+    } else {
+      waiting.add(Math.max(tickIndex, raft.view().commitIndex()), slot);
+      raft.visitAgain();
+      clock.requestFlush();
+    }
   }
 
   /** Admits a read; returns its slot among the {@link PendingReads}. */

@@ -122,7 +122,7 @@ public final class GroupServices {
     GroupReads ofGroup =
         new GroupReads(
             applier,
-            new KeyLocks(applier, gate.timeoutNanos()),
+            new KeyLocks(applier, histories.readSets, gate.timeoutNanos()),
             clock,
             ticks,
             writes.pending(),

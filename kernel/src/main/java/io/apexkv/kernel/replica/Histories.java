@@ -1,5 +1,6 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.SpareMemory;
 import io.apexkv.kernel.base.LongMap;
@@ -9,6 +10,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.watch.ChangeRing;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.watch.HiddenKeyEngine;
+import io.apexkv.kernel.watch.ReadSets;
 import io.apexkv.kernel.watch.ReadyWatches;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -44,6 +46,9 @@ public final class Histories {
   /** The watches that have something to send. */
   public final ReadyWatches ready = new ReadyWatches();
 
+  /** The keys that cross-partition reads observe. */
+  public final ReadSets readSets;
+
   private final Placement placement;
   private final KernelClock clock;
   private final ChangeRing ring;
@@ -60,8 +65,9 @@ public final class Histories {
   private long roundAtNanos = Long.MAX_VALUE;
 
   public Histories(
-      Placement placement, KernelClock clock, SpareMemory memory, ForwardLink link, Outbox outbox) {
-    this.placement = placement;
+      Config config, KernelClock clock, SpareMemory memory, ForwardLink link, Outbox outbox) {
+    placement = config.placement();
+    readSets = new ReadSets(config.timing(), clock);
     this.clock = clock;
     this.link = link;
     this.outbox = outbox;
@@ -79,7 +85,7 @@ public final class Histories {
     if (demands.containsKey(group)) {
       history.startRecording();
     }
-    return new HiddenKeyEngine(contents, history, placement);
+    return new HiddenKeyEngine(contents, history, placement, readSets);
   }
 
   /** The history of a group that exists. */

@@ -5,6 +5,7 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.state.LockTable;
 import io.apexkv.kernel.state.TxnRecords;
+import io.apexkv.kernel.watch.ReadSets;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -22,11 +23,13 @@ public final class KeyLocks {
 
   private final Applier applier;
   private final TxnRecords records;
+  private final ReadSets readSets;
   private final long timeoutNanos;
   private final ArrayDeque<Appended> appended = new ArrayDeque<>();
   private final LockTable<Appended> unapplied = new LockTable<>();
 
-  KeyLocks(Applier applier, long timeoutNanos) {
+  KeyLocks(Applier applier, ReadSets readSets, long timeoutNanos) {
+    this.readSets = readSets;
     this.applier = applier;
     this.timeoutNanos = timeoutNanos;
     records = Objects.requireNonNull(applier.machine().txnRecords());
@@ -59,6 +62,23 @@ public final class KeyLocks {
   public boolean isLocked(KeySet keys) {
     prune();
     return unapplied.ownerOf(keys) != null || records.intentOn(keys) != null;
+  }
+
+  /** Whether a cross-partition read holds any key of the group. */
+  public boolean hasHolds() {
+    return readSets.hasHolds(applier.raft().view().group());
+  }
+
+  /** See {@link ReadSets#holds}. */
+  public boolean isHeld(KeySet keys, long sinceNanos, boolean hasLocks) {
+    long group = applier.raft().view().group();
+    for (ByteBuffer key : keys.keys()) {
+      long hash = applier.machine().engine().hash(key, 0, key.capacity());
+      if (readSets.holds(group, hash, sinceNanos, hasLocks)) {
+        return true;
+      }
+    }
+    return keys.span() != null && readSets.holdsAny(group, sinceNanos);
   }
 
   /** Whether an intent is so old that requests fail instead of waiting for it. */

@@ -108,6 +108,9 @@ final class ReadExecutor {
     if (TransactionReads.handles(command)) {
       return transactionReads.begin(slot, applier);
     }
+    if (command == ClientCommand.TXN_STEP) {
+      return transactionReads.beginStep(slot, state, histories.readSets);
+    }
     if (command == ClientCommand.COUNT_KEYS) {
       return countKeys(slot, state);
     }

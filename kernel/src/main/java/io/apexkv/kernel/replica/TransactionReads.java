@@ -11,16 +11,24 @@ import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.MultiGet;
 import io.apexkv.kernel.state.ReadEvaluator;
+import io.apexkv.kernel.state.ReadPage;
 import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.state.TxnRecords;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.watch.ReadSet;
+import io.apexkv.kernel.watch.ReadSets;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ReadStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Objects;
 
 /**
  * Answers the read-only transactions of all groups. One whose keys are in memory is answered at its
@@ -31,7 +39,12 @@ final class TransactionReads {
   private static final int KEY_WORK_BYTES = 256;
 
   private record Read(
-      int slot, Engine engine, Clauses clauses, MultiGet snapshot, long stateMillis) {}
+      int slot,
+      Engine engine,
+      Clauses clauses,
+      MultiGet snapshot,
+      long stateMillis,
+      @Nullable ReadPage page) {}
 
   private final Knobs knobs;
   private final KernelClock clock;
@@ -91,12 +104,50 @@ final class TransactionReads {
     }
     clauses = isShort ? parse(slot, new Clauses(clauses.count())) : clauses;
     MultiGet snapshot = MultiGet.ofSnapshot(engine, clauses, pool, maxResultBytes);
-    Read read = new Read(slot, engine, clauses, snapshot, stateMillis);
-    if (!snapshot.hasKeysLeft()) {
-      return workBytes + finish(read);
+    return workBytes + start(new Read(slot, engine, clauses, snapshot, stateMillis, null));
+  }
+
+  /** Like {@link #begin}, for a step of a cross-partition read. */
+  int beginStep(int slot, EntryMachine state, ReadSets sets) {
+    ReadStep step = ReadStep.decode(reads.key(slot), 0);
+    ReadSet set = sets.find(step.id());
+    if (set == null) {
+      return fail(slot, "BUSY: the leader has dropped the read's keys; read again");
+    }
+    TxnRecords records = Objects.requireNonNull(state.txnRecords());
+    if (records.hasIntents() && records.intentOn(ReadPage.keysOf(set)) != null) {
+      return fail(slot, ErrorCause.TXN_CONFLICT.message());
+    }
+    long logTimeMillis = state.sessions().logTimeMillis();
+    int next = set.isValid(step.since(), logTimeMillis) ? step.next() : 0;
+    if (next == set.clauses.count()) {
+      if (step.code() == ReadStep.VALIDATE && step.hold() == ReadStep.Hold.NONE) {
+        sets.close(step.id());
+      }
+      return answer(slot, ByteBuffer.allocate(1).put((byte) ReadStep.CONTINUED));
+    }
+    if (next == 0) {
+      set.restart(step.round());
+    }
+    return beginPage(slot, state.engine(), new ReadPage(set, next), logTimeMillis);
+  }
+
+  private int beginPage(int slot, Engine engine, ReadPage page, long logTimeMillis) {
+    int workBytes = page.clauses().count() * KEY_WORK_BYTES;
+    if (!MultiGet.mayWait(engine, page.clauses())) {
+      return workBytes
+          + answer(slot, page.evaluate(engine, null, logTimeMillis, knobs, maxResultBytes));
+    }
+    MultiGet snapshot = MultiGet.ofSnapshot(engine, page.clauses(), pool, maxResultBytes);
+    return workBytes + start(new Read(slot, engine, page.clauses(), snapshot, logTimeMillis, page));
+  }
+
+  private int start(Read read) {
+    if (!read.snapshot.hasKeysLeft()) {
+      return finish(read);
     }
     starting.addLast(read);
-    return workBytes + Engine.LOOKUP_WORK_BYTES;
+    return Engine.LOOKUP_WORK_BYTES;
   }
 
   private Clauses parse(int slot, Clauses clauses) {
@@ -127,7 +178,7 @@ final class TransactionReads {
   }
 
   private boolean isOverdue(Request request) {
-    return request.command == ClientCommand.READ_TXN
+    return request.command != ClientCommand.TXN
         && clock.nowNanos() - request.startedNanos >= timeoutNanos;
   }
 
@@ -140,12 +191,7 @@ final class TransactionReads {
     }
     int bytes =
         switch (state) {
-          case DONE ->
-              answer(
-                  read.slot,
-                  new ReadEvaluator(read.clauses)
-                      .evaluate(read.engine, read.snapshot, read.stateMillis, maxResultBytes));
-          case TOO_LARGE -> answer(read.slot, null);
+          case DONE, TOO_LARGE -> answer(read.slot, evaluate(read));
           case OUT_OF_MEMORY ->
               fail(read.slot, "BUSY: too many transactions wait for the disk; read again");
           default -> {
@@ -154,7 +200,21 @@ final class TransactionReads {
           }
         };
     read.snapshot.close();
+    if (read.page != null) {
+      clock.requestFlush(); // the coordinator may be this node
+    }
     return bytes;
+  }
+
+  private @Nullable ByteBuffer evaluate(Read read) {
+    if (read.page != null) {
+      return read.page.evaluate(
+          read.engine, read.snapshot, read.stateMillis, knobs, maxResultBytes);
+    }
+    return read.snapshot.state() == MultiGet.State.TOO_LARGE
+        ? null
+        : new ReadEvaluator(read.clauses)
+            .evaluate(read.engine, read.snapshot, read.stateMillis, maxResultBytes);
   }
 
   private int answer(int slot, @Nullable ByteBuffer results) {
@@ -164,7 +224,9 @@ final class TransactionReads {
     }
     Request request = reads.request(slot);
     admission.finish(request);
-    admission.metrics().got(request);
+    if (request.command != ClientCommand.TXN_STEP) {
+      admission.metrics().got(request);
+    }
     int bytes = results.position();
     if (answers.begin(request, ClientFrame.HEADER_BYTES + bytes)) {
       Bytes.copy(results, 0, answers.buffer(), answers.offset() + ClientFrame.HEADER_BYTES, bytes);

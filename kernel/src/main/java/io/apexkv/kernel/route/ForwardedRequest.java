@@ -40,6 +40,12 @@ final class ForwardedRequest {
   /** Of a held request: false if it fails when it meets a locked key. */
   boolean waitsForKeys;
 
+  /** Of a held PREPARE: whether its attempt has intents in other partitions. */
+  boolean hasLocks;
+
+  /** Of a held write: it waits only for the holds of reads that began by then. */
+  long delayedSinceNanos;
+
   /** Begins anew. */
   void begin(Request from, long itsGroup, boolean isRead, int keptFrame) {
     from.copyTo(request);

@@ -28,8 +28,8 @@ import java.util.ArrayDeque;
  *   <li><b>Log capacity</b> ({@link ProposalGate#holds}). A write waits, with all later requests of
  *       its connection. After most of the request timeout it is released, and rejected if there is
  *       still no capacity.
- *   <li><b>Keys that a cross-partition transaction locks.</b> Other connections pass such a
- *       request: see {@link LockWaits}.
+ *   <li><b>Keys that a cross-partition transaction locks, or a read holds.</b> Other connections
+ *       pass such a request: see {@link LockWaits}.
  *   <li><b>The end of a backup's pause.</b> The steps of two-phase commit pass the paused writes,
  *       so that running transactions finish. A PREPARE fails on a locked key then, because a queue
  *       could outlast the pause.
@@ -141,6 +141,15 @@ public final class HeldRequests {
     return group.locks().isLocked(keys) || (line != null && line.lockWaits.isWanted(keys));
   }
 
+  /** Whether a write must wait for a key that a cross-partition read holds. */
+  boolean meetsHold(GroupService group, ByteBuffer frame, int offset, int length) {
+    if (releasing || !group.locks().hasHolds()) {
+      return false;
+    }
+    KeySet written = KeySet.ofFrame(frame, offset, length);
+    return group.locks().isHeld(written, clock.nowNanos(), TxnStep.hasLocks(frame, offset));
+  }
+
   /**
    * Whether a write must wait at this leader: for capacity, a backup, or behind other held
    * requests.
@@ -166,7 +175,9 @@ public final class HeldRequests {
     if (line == null) {
       line = new Line();
       lines.put(group, line);
-      line.holdsWrites = !meetsLock(request, groups.get(group), frame, offset, length);
+      line.holdsWrites =
+          !meetsLock(request, groups.get(group), frame, offset, length)
+              && !meetsHold(groups.get(group), frame, offset, length);
       if (line.holdsWrites && !isTransferringLeadership(groups.get(group))) {
         traces.add(Trace.WRITES_WAIT, group, request.origin, length);
       }
@@ -174,6 +185,8 @@ public final class HeldRequests {
     ForwardedRequest held = free.isEmpty() ? new ForwardedRequest() : free.removeLast();
     held.begin(request, group, read, copy);
     held.waitsForKeys = !isStep(request) || TxnStep.waits(frame, offset + TxnStep.ENTRY);
+    held.hasLocks = TxnStep.hasLocks(frame, offset);
+    held.delayedSinceNanos = isStep(request) ? Long.MAX_VALUE : request.startedNanos;
     line.requests.addLast(held);
     line.ofLane.put(lane(request), line.ofLane.get(lane(request)) + 1);
     admission.admit(request);
@@ -257,7 +270,7 @@ public final class HeldRequests {
     if (!isStep(request) && (lockWaits.hasLane(lane(request)) || isPaused(group, held))) {
       lockWaits.skip(held, lane(request));
     } else if (!hasConflict(group, lockWaits, held)) {
-      release(line, held, here);
+      takeUnlocked(group, line, held, here);
     } else {
       String blocked = group.locks().errorIfBlocked(keysOf(held));
       if (blocked == null
@@ -270,6 +283,26 @@ public final class HeldRequests {
         String error = blocked == null ? ErrorCause.TXN_CONFLICT.message() : blocked;
         release(line, held, (waited, _, _) -> answers.error(waited, error));
       }
+    }
+  }
+
+  /**
+   * A writer that waits for a hold reserves no keys: the read may wait for a later PREPARE. A
+   * queued PREPARE becomes senior to new holds only here, so a read passes each queue of them once.
+   */
+  private void takeUnlocked(GroupService group, Line line, ForwardedRequest held, Retry here) {
+    long sinceNanos = Math.min(held.delayedSinceNanos, clock.nowNanos());
+    if (held.read
+        || !group.locks().hasHolds()
+        || !group.raft().isLeader()
+        || !group.locks().isHeld(keysOf(held), sinceNanos, held.hasLocks)) {
+      release(line, held, here);
+    } else if (held.waitsForKeys && !group.gate().isPaused()) {
+      held.delayedSinceNanos = sinceNanos;
+      line.lockWaits.skip(held, lane(held.request));
+    } else {
+      release(
+          line, held, (waited, _, _) -> answers.error(waited, ErrorCause.TXN_CONFLICT.message()));
     }
   }
 

@@ -101,6 +101,12 @@ final class Draft {
     return clauses.kind(clause).compares() ? holds(clause, isLive) : run(engine, clause, isLive);
   }
 
+  /** Like {@link #read}, but a comparison also adds a result; false if the result does not fit. */
+  boolean readAsResult(Engine engine, int clause, @Nullable ValueRef stored) {
+    boolean outcome = read(engine, clause, stored);
+    return clauses.kind(clause).compares() ? results.addFound(outcome) : outcome;
+  }
+
   /** Takes up the payload of an entry that {@link TransactionEntry} has made. */
   Clauses parse(ByteBuffer entry, int payload, int length) {
     entryEnd = payload + length;

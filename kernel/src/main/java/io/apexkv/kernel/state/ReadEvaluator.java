@@ -42,6 +42,11 @@ public final class ReadEvaluator {
   }
 
   private @Nullable ValueRef find(Engine engine, @Nullable MultiGet snapshot, int clause) {
+    return find(engine, snapshot, clauses, clause, item);
+  }
+
+  static @Nullable ValueRef find(
+      Engine engine, @Nullable MultiGet snapshot, Clauses clauses, int clause, ValueRef item) {
     if (snapshot != null) {
       return snapshot.get(clause, item) ? item : null;
     }

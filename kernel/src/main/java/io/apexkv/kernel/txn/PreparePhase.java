@@ -72,6 +72,9 @@ final class PreparePhase implements PendingTxn.Phase {
     Check.that(!isOrdered || participant == voteCount, "queued locks are taken in ascending order");
     ByteBuffer frame =
         txn.frame(TxnStep.PREPARE, plan.groups[participant], plan.parts[participant]);
+    if (voteCount > 0) {
+      TxnStep.markHasLocks(frame);
+    }
     calls.send(isOrdered ? TxnStep.waiting(frame) : frame, reply -> voted(participant, reply));
   }
 
@@ -142,7 +145,7 @@ final class PreparePhase implements PendingTxn.Phase {
   }
 
   /** A client must not get these errors, because it would take them to be about this node. */
-  private static boolean isLeaderChange(String error) {
+  static boolean isLeaderChange(String error) {
     ErrorWord word = ErrorWord.of(error);
     return word == ErrorWord.NO_LEADER
         || word == ErrorWord.STOPPING

@@ -51,7 +51,7 @@ final class TxnPlan {
     }
   }
 
-  private static ByteBuffer copy(Clauses clauses, List<Integer> chosen) {
+  static ByteBuffer copy(Clauses clauses, List<Integer> chosen) {
     int bytes = 0;
     for (int clause : chosen) {
       bytes += bytesOf(clauses, clause);

@@ -4,5 +4,8 @@
  * transactions, {@link io.apexkv.kernel.txn.StepCalls} reaches the participants, and {@link
  * io.apexkv.kernel.txn.TxnRecovery} finishes what a failure has interrupted. Nothing here is
  * durable; the records are in package {@code state}.
+ *
+ * <p>{@link io.apexkv.kernel.txn.ReadCoordinator} runs the transactions that only read: see {@code
+ * docs/internals/cross-partition-reads.md}.
  */
 package io.apexkv.kernel.txn;

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeyCounter;
+import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
@@ -13,13 +14,15 @@ import java.nio.ByteBuffer;
 /**
  * An engine decorator that keeps {@link HiddenKeys} out of a group's watch history. Every other
  * change is recorded, and removes its key's mark (for Redis WATCH). So a mark with an unchanged
- * version proves that the key is untouched, which the key's own version cannot.
+ * version proves that the key is untouched, which the key's own version cannot. All changes are
+ * also reported to the {@link ReadSets}.
  *
  * <p>While the group has no hidden key, a change costs two more comparisons.
  */
 public final class HiddenKeyEngine extends RecordingEngine {
   private final GroupHistory history;
   private final Placement placement;
+  private final ReadSets readSets;
   private final ValueRef old = new ValueRef();
 
   /** Created lazily. */
@@ -31,8 +34,10 @@ public final class HiddenKeyEngine extends RecordingEngine {
   private @Nullable KeyCounter counter;
 
   /** Wraps the engine of the history's group. */
-  public HiddenKeyEngine(Engine engine, GroupHistory history, Placement placement) {
+  public HiddenKeyEngine(
+      Engine engine, GroupHistory history, Placement placement, ReadSets readSets) {
     super(engine, history);
+    this.readSets = readSets;
     this.history = history;
     this.placement = placement;
   }
@@ -47,6 +52,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
       int valueOffset,
       int valueLength,
       long index) {
+    readSets.changed(hash);
     if (!HiddenKeys.isHidden(key, keyOffset, keyLength)) {
       unmark(key, keyOffset, keyLength);
       long before = sizeIfCounting();
@@ -62,6 +68,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
   /** An expired key is already absent, so removing it keeps its mark. */
   @Override
   public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    readSets.changed(hash);
     if (HiddenKeys.isHidden(key, keyOffset, keyLength)) {
       boolean wasPresent = engine.delete(hash, key, keyOffset, keyLength);
       hiddenKeys -= wasPresent ? 1 : 0;
@@ -80,6 +87,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
 
   @Override
   public void store(long hash, ByteBuffer buffer, int item) {
+    readSets.changed(hash);
     int key = item + Items.HEADER_BYTES;
     int keyLength = Items.keyLength(buffer, item);
     if (HiddenKeys.isHidden(buffer, key, keyLength)) {
@@ -94,6 +102,12 @@ public final class HiddenKeyEngine extends RecordingEngine {
     long before = sizeIfCounting();
     super.store(hash, buffer, item);
     count(buffer, key, keyLength, before);
+  }
+
+  @Override
+  public void overwrite(long hash, ByteBuffer buffer, int item) {
+    readSets.changed(hash);
+    super.overwrite(hash, buffer, item);
   }
 
   private long sizeIfCounting() {
@@ -117,6 +131,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
   @Override
   public void replaceExpiry(
       long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    readSets.renewed(hash, LeaseEnd.expiresAtMillis(expiresAtMillis));
     unmark(key, keyOffset, keyLength);
     engine.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
   }

@@ -14,6 +14,8 @@
  *   <li>{@link io.apexkv.kernel.watch.HiddenKeyEngine} keeps hidden keys away from all this. One
  *       kind of them is the <i>mark</i> with which Redis' WATCH notices changes; that is
  *       replicated.
+ *   <li>{@link io.apexkv.kernel.watch.ReadSets} notes the changes that invalidate cross-partition
+ *       reads.
  * </ul>
  *
  * <p>Requests and answers are in {@code service.WatchService}. See {@code docs/guides/watches.md}.

@@ -35,6 +35,9 @@ public final class ClientAnswer {
   /** What a keyspace with history has: see {@link RevisionAnswer}. */
   public static final int ROWS = 0x1E;
 
+  /** To LONG_READ: the bytes left u32, and the next bytes of the payload of RESULTS. */
+  public static final int RESULTS_PIECE = 0x1F;
+
   public static final int DESCRIPTION = 0x30;
   public static final int SESSION = 0x31;
   public static final int INDEX = 0x32;

@@ -118,5 +118,8 @@ public final class ClientCommand {
   /** A step of two-phase commit, only between servers: see {@link TxnStep}. */
   public static final int TXN_STEP = 0x58;
 
+  /** A READ_TXN whose results come in pieces. Without a payload, it asks for the next piece. */
+  public static final int LONG_READ = 0x5A;
+
   private ClientCommand() {}
 }

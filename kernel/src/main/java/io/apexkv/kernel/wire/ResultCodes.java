@@ -78,7 +78,7 @@ public final class ResultCodes {
   }
 
   /** The size of the result that begins at an offset. */
-  static int bytesAt(ByteBuffer results, int offset) {
+  public static int bytesAt(ByteBuffer results, int offset) {
     return switch (results.get(offset)) {
       case NUMBER -> NUMBER_BYTES;
       case ITEM -> ITEM_BYTES + results.getInt(offset + ITEM_BYTES - Integer.BYTES);

@@ -44,6 +44,9 @@ public final class TxnStep {
   private static final int STEP = 20;
   private static final int WAITS = 21;
 
+  /** A flag of the frame's header, which older releases ignore. */
+  private static final int FLAG_HAS_LOCKS = 1;
+
   private TxnStep() {}
 
   /** A request frame. The body and the result fill their buffers. */
@@ -66,6 +69,16 @@ public final class TxnStep {
   public static boolean unlocks(ByteBuffer frame, int offset) {
     return ClientFrame.command(frame, offset) == ClientCommand.TXN_STEP
         && step(frame, offset + ENTRY) != PREPARE;
+  }
+
+  /** Marks a PREPARE whose attempt has intents in other partitions. */
+  public static void markHasLocks(ByteBuffer frame) {
+    ClientFrame.addFlag(frame, 0, FLAG_HAS_LOCKS);
+  }
+
+  public static boolean hasLocks(ByteBuffer frame, int offset) {
+    return ClientFrame.command(frame, offset) == ClientCommand.TXN_STEP
+        && (ClientFrame.flags(frame, offset) & FLAG_HAS_LOCKS) != 0;
   }
 
   public static boolean waits(ByteBuffer buffer, int entry) {

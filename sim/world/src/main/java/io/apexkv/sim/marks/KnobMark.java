@@ -151,6 +151,9 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_EXPIRED_LEASES ->
           Needs.HISTORY;
       case MVCC_EXPIRED_KEYS -> Needs.HISTORY.and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
+      case READ_PAGE_BYTES ->
+          Needs.clients(ExtraWorkload.CROSS_PARTITION)
+              .and(Needs.gate(FeatureGate.CROSS_PARTITION_READS));
       case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
       case QUORUM_READ_BYTES,
           QUORUM_RESPONSE_QUEUE,

@@ -1,0 +1,221 @@
+package io.apexkv.kernel.txn;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.txn.StepCalls.Reply;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.ReadStep;
+import io.apexkv.kernel.wire.ReadStep.Hold;
+import io.apexkv.kernel.wire.ResultCodes;
+import java.nio.ByteBuffer;
+
+/**
+ * One read across partitions, in rounds of parallel {@link ReadStep}s. It collects until it has all
+ * results, and then validates. If every leader finds its keys unchanged in one round, all results
+ * held when that round began.
+ *
+ * <p>After a conflict, its steps also hold the keys. Holds give progress, but safety needs none.
+ */
+final class CrossPartitionRead {
+  private static final long MIN_BACKOFF_NANOS = 1_000_000;
+  private static final long MAX_BACKOFF_NANOS = 20_000_000;
+  private static final String TIMED_OUT =
+      "BUSY: the read did not finish, because a partition has no stable leader or its keys kept"
+          + " changing; try again";
+
+  final long id;
+  final Request request = new Request();
+  final ReadPlan plan;
+
+  /** The heap of the collected results. */
+  long resultBytes;
+
+  private final ReadCoordinator coordinator;
+  private final StepCalls calls;
+  private final KernelClock clock;
+  private final long deadlineNanos;
+  private long retryNanos = Long.MAX_VALUE;
+  private String timeoutError = TIMED_OUT;
+  private boolean holdsKeys;
+  private boolean waitsForMemory;
+  private boolean hasEnded;
+
+  // The current round.
+  private int round;
+  private int unanswered;
+  private int validParts;
+  private boolean isValidating;
+  private boolean backsOff;
+  private boolean lacksLeader;
+
+  CrossPartitionRead(ReadCoordinator coordinator, long id, ReadPlan plan, long deadlineNanos) {
+    this.coordinator = coordinator;
+    this.id = id;
+    this.plan = plan;
+    this.deadlineNanos = deadlineNanos;
+    calls = coordinator.calls;
+    clock = coordinator.clock;
+  }
+
+  /** Times out or retries, if that is due. */
+  void tick() {
+    if (clock.nowNanos() >= deadlineNanos) {
+      fail(timeoutError);
+    } else if (clock.nowNanos() >= retryNanos) {
+      beginRound();
+    }
+    coordinator.wakeAt(Math.min(deadlineNanos, retryNanos));
+  }
+
+  void beginRound() {
+    waitsForMemory = waitsForMemory && !coordinator.takeLargeTurn(this);
+    if (waitsForMemory || !reachesAll()) {
+      startOver();
+      return;
+    }
+    retryNanos = Long.MAX_VALUE;
+    round++;
+    validParts = 0;
+    backsOff = false;
+    lacksLeader = false;
+    isValidating = plan.isComplete();
+    Hold hold = holdsKeys ? Hold.FIRM : Hold.NONE;
+    for (ReadPart part : plan.parts) {
+      boolean needsRefresh = clock.nowNanos() - part.sentNanos >= coordinator.refreshNanos;
+      if (isValidating || !part.isComplete() || part.hold != hold || needsRefresh) {
+        send(part, hold);
+      }
+      if (part.isLocked && hold == Hold.FIRM) {
+        hold = Hold.YIELDING; // the intent's owner locks its partitions in ascending order
+      }
+    }
+  }
+
+  private boolean reachesAll() {
+    for (ReadPart part : plan.parts) {
+      if (!calls.reaches(part.group)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void send(ReadPart part, Hold hold) {
+    part.hold = hold;
+    part.sentNanos = clock.nowNanos();
+    part.isOpen = true;
+    unanswered++;
+    ByteBuffer frame = part.frame(isValidating ? ReadStep.VALIDATE : ReadStep.COLLECT, round);
+    calls.send(frame, reply -> answered(part, reply));
+  }
+
+  private void answered(ReadPart part, Reply reply) {
+    if (hasEnded) {
+      return;
+    }
+    part.isLocked = ErrorCause.TXN_CONFLICT.matches(reply.error());
+    if (part.isLocked) {
+      holdsKeys = true;
+      backsOff |= part.hold != Hold.NONE;
+    } else if (reply.code() == ClientAnswer.ERROR) {
+      refused(reply.error());
+    } else if (reply.code() != ClientAnswer.RESULTS) {
+      clear(part);
+    } else if (!waitsForMemory) {
+      take(part, reply.payload());
+    }
+    if (--unanswered == 0 && !hasEnded) {
+      endRound();
+    }
+  }
+
+  private void refused(String error) {
+    if (PreparePhase.isLeaderChange(error)) {
+      lacksLeader = true;
+    } else if (ErrorWord.BUSY.matches(error) && !ErrorCause.KEY_BLOCKED.matches(error)) {
+      backsOff = true;
+      timeoutError = error;
+    } else {
+      fail(error);
+    }
+  }
+
+  private void take(ReadPart part, ByteBuffer page) {
+    int before = part.resultBytes();
+    if (part.add(page, round)) {
+      holdsKeys = true;
+    } else if (isValidating) {
+      validParts++;
+      part.isOpen = part.hold != Hold.NONE;
+    }
+    coordinator.count(this, part.resultBytes() - before);
+    if (resultBytes > ReadStep.MAX_VALUE_BYTES + (long) plan.clauses() * ResultCodes.ITEM_BYTES) {
+      fail("TOO_LARGE: a read across partitions returns at most 16 MiB; split it");
+    } else if (part.resultBytes() > before && !coordinator.mayKeepResults(this)) {
+      waitsForMemory = true;
+      timeoutError = ReadCoordinator.OVERLOADED;
+      plan.parts.forEach(this::clear);
+    }
+  }
+
+  private void endRound() {
+    if (validParts == plan.parts.size()) {
+      ByteBuffer results = plan.merge();
+      end();
+      coordinator.answer(this, results);
+      return;
+    }
+    for (ReadPart part : plan.parts) {
+      if (!part.isOpen) {
+        clear(part);
+      }
+    }
+    if (lacksLeader) {
+      startOver();
+    } else if (backsOff) {
+      backOff();
+    } else {
+      beginRound();
+    }
+  }
+
+  /** A read that cannot finish soon must not delay the writers of healthy partitions. */
+  private void startOver() {
+    closeParts();
+    holdsKeys = false;
+    backOff();
+  }
+
+  private void backOff() {
+    long ageNanos = clock.nowNanos() - request.startedNanos;
+    retryNanos = clock.nowNanos() + Math.clamp(ageNanos / 16, MIN_BACKOFF_NANOS, MAX_BACKOFF_NANOS);
+    coordinator.wakeAt(retryNanos);
+  }
+
+  private void fail(String error) {
+    end();
+    coordinator.fail(this, error);
+  }
+
+  private void end() {
+    hasEnded = true;
+    closeParts();
+  }
+
+  private void closeParts() {
+    for (ReadPart part : plan.parts) {
+      if (part.isOpen) {
+        calls.send(part.frame(ReadStep.CLOSE, round), _ -> {});
+      }
+      part.isOpen = false;
+      clear(part);
+    }
+  }
+
+  private void clear(ReadPart part) {
+    coordinator.count(this, -part.resultBytes());
+    part.clear();
+  }
+}

@@ -1,0 +1,206 @@
+package io.apexkv.kernel.txn;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.NodeState;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.route.HeldRequests;
+import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.watch.ReadSets;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.ReadStep;
+import java.nio.ByteBuffer;
+
+/**
+ * The {@link CrossPartitionRead}s of this node's clients: their timeouts, memory and answers. A
+ * read has no durable state, so any node can coordinate it.
+ */
+public final class ReadCoordinator {
+  public static final String OVERLOADED =
+      "BUSY: too many cross-partition reads are in flight; try again";
+
+  private static final int PURPOSE_ID = 0x2FC2;
+
+  /** The limit on the heap of all plans. */
+  private static final long MAX_PLAN_BYTES = 16 << 20;
+
+  private static final int CLAUSE_BYTES = 96;
+
+  /** A plan reserves this for each part. Results of that size need no further memory. */
+  private static final int PART_BYTES = 1024;
+
+  final StepCalls calls;
+  final KernelClock clock;
+
+  /** After this time, a part gets a step only to keep its hold. */
+  final long refreshNanos;
+
+  private final Config config;
+  private final Placement placement;
+  private final long seed;
+  private final Lifecycle life;
+  private final Admission admission;
+  private final Answers answers;
+  private final LongResults longResults;
+  private final int maxResultBytes;
+  private final LongMap<CrossPartitionRead> reads = new LongMap<>();
+
+  /** The read that may exceed the limit on results, so that some large read always finishes. */
+  private @Nullable CrossPartitionRead large;
+
+  private long planBytes;
+  private long resultBytes;
+  private long begun;
+  private long wakeNanos = Long.MAX_VALUE;
+
+  public ReadCoordinator(
+      Config config,
+      long seed,
+      KernelClock clock,
+      Lifecycle life,
+      StepCalls calls,
+      ReadSets sets,
+      Admission admission,
+      Answers answers) {
+    this.config = config;
+    this.seed = seed;
+    this.clock = clock;
+    this.life = life;
+    this.calls = calls;
+    this.admission = admission;
+    this.answers = answers;
+    placement = config.placement();
+    refreshNanos = sets.holdNanos() / 4;
+    longResults = new LongResults(config, clock, admission, answers);
+    maxResultBytes = TransactionEntry.maxResultBytes(config.limits().maxValueBytes());
+  }
+
+  /** Runs a client's read-only transaction, whose first key is in this group. */
+  public void begin(Request request, GroupService group, Clauses clauses) {
+    if (answers.refuses(request, rejectionReason(request, clauses))) {
+      return;
+    }
+    long id = Streams.draw(seed, PURPOSE_ID, life.bootId(), config.node(), ++begun);
+    long deadlineNanos = request.startedNanos + HeldRequests.timeoutNanos(group, request);
+    CrossPartitionRead read =
+        new CrossPartitionRead(this, id, new ReadPlan(clauses, placement, id), deadlineNanos);
+    request.copyTo(read.request);
+    admission.admit(read.request);
+    reads.put(id, read);
+    planBytes += planBytes(read);
+    wakeAt(deadlineNanos);
+    read.beginRound();
+  }
+
+  private @Nullable String rejectionReason(Request request, Clauses clauses) {
+    int maxFrameBytes = 2 * config.limits().maxValueBytes() + Limits.MAX_KEY_BYTES;
+    int maxBytes = Math.min(ClientFrame.MAX_PAYLOAD_BYTES, maxFrameBytes) - ReadStep.CLAUSES;
+    if (clauses.count() > ReadStep.MAX_CLAUSES || request.bytes > maxBytes) {
+      return "TOO_LARGE: a read across partitions has at most "
+          + ReadStep.MAX_CLAUSES
+          + " clauses and "
+          + maxBytes
+          + " bytes; split it";
+    }
+    if (life.state() == NodeState.STOPPING) {
+      return life.refusal();
+    }
+    return planBytes < MAX_PLAN_BYTES && admission.hasRoom(request) ? null : OVERLOADED;
+  }
+
+  private static long planBytes(CrossPartitionRead read) {
+    return read.request.bytes
+        + (long) read.plan.clauses() * CLAUSE_BYTES
+        + (long) read.plan.parts.size() * PART_BYTES;
+  }
+
+  /** Answers a LONG_READ without a payload. */
+  public void sendNextPiece(Request request) {
+    longResults.sendNext(request);
+  }
+
+  /** Counts collected results; negative bytes release them. */
+  void count(CrossPartitionRead read, long bytes) {
+    read.resultBytes += bytes;
+    resultBytes += bytes;
+  }
+
+  boolean mayKeepResults(CrossPartitionRead read) {
+    long sharedBytes = resultBytes - (large == null ? 0 : large.resultBytes);
+    return read.resultBytes <= (long) read.plan.parts.size() * PART_BYTES
+        || config.knobs().allows(Knob.READ_TXN_BYTES, sharedBytes + longResults.bytes())
+        || takeLargeTurn(read);
+  }
+
+  /** Whether a read may exceed the limit on results, from now on until it ends. */
+  boolean takeLargeTurn(CrossPartitionRead read) {
+    if (large == null && longResults.bytes() <= ReadStep.MAX_VALUE_BYTES) {
+      large = read;
+    }
+    return read.equals(large);
+  }
+
+  void answer(CrossPartitionRead read, ByteBuffer results) {
+    Request request = read.request;
+    if (request.command != ClientCommand.LONG_READ && results.capacity() > maxResultBytes) {
+      fail(read, "TOO_LARGE: a transaction returns at most " + maxResultBytes + " bytes; split it");
+      return;
+    }
+    remove(read);
+    admission.metrics().got(request);
+    if (request.command == ClientCommand.LONG_READ) {
+      longResults.sendFirst(request, results);
+    } else {
+      answers.results(request, results, 0, results.capacity());
+    }
+  }
+
+  void fail(CrossPartitionRead read, String error) {
+    remove(read);
+    answers.error(read.request, error);
+  }
+
+  private void remove(CrossPartitionRead read) {
+    Check.that(reads.remove(read.id) != null, "a read ends once");
+    admission.finish(read.request);
+    planBytes -= planBytes(read);
+    large = read.equals(large) ? null : large;
+  }
+
+  void wakeAt(long nanos) {
+    wakeNanos = Math.min(wakeNanos, nanos);
+  }
+
+  /** Retries and times out what is due. */
+  public void flush() {
+    longResults.flush();
+    if (clock.nowNanos() >= wakeNanos) {
+      wakeNanos = Long.MAX_VALUE;
+      for (int i = reads.first(); i >= 0; i = reads.next(i)) {
+        reads.valueAt(i).tick();
+      }
+    }
+  }
+
+  public long nextDeadlineNanos() {
+    long nanos = reads.isEmpty() ? Long.MAX_VALUE : wakeNanos;
+    return Math.max(clock.nowNanos(), Math.min(nanos, longResults.nextDeadlineNanos()));
+  }
+
+  public long reservedBytes() {
+    return planBytes + resultBytes + longResults.bytes();
+  }
+}

@@ -1,0 +1,75 @@
+package io.apexkv.kernel.txn;
+
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.ResultCodes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/** A read's clauses, split by partition. It merges their results as one partition would. */
+final class ReadPlan {
+  /** In ascending order of their groups. */
+  final List<ReadPart> parts = new ArrayList<>();
+
+  private record Place(ReadPart part, int position, int section) {
+    ByteBuffer result() {
+      return part.result(position);
+    }
+  }
+
+  /** By clause. */
+  private final Place[] places;
+
+  /**
+   * @param id random; each part adds its group to get the id of its read set
+   */
+  ReadPlan(Clauses clauses, Placement placement, long id) {
+    places = new Place[clauses.count()];
+    TreeMap<Long, List<Integer>> byGroup = new TreeMap<>();
+    for (int i = 0; i < places.length; i++) {
+      long group = placement.groupOf(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      byGroup.computeIfAbsent(group, _ -> new ArrayList<>()).add(i);
+    }
+    byGroup.forEach(
+        (group, chosen) -> {
+          parts.add(new ReadPart(group, id + group, TxnPlan.copy(clauses, chosen), chosen.size()));
+          for (int i = 0; i < chosen.size(); i++) {
+            places[chosen.get(i)] = new Place(parts.getLast(), i, clauses.section(chosen.get(i)));
+          }
+        });
+  }
+
+  int clauses() {
+    return places.length;
+  }
+
+  boolean isComplete() {
+    for (ReadPart part : parts) {
+      if (!part.isComplete()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The payload of RESULTS, which fills its buffer. */
+  ByteBuffer merge() {
+    int status = ResultCodes.THEN_RAN;
+    int bytes = 1;
+    for (Place place : places) {
+      if (place.section == Clauses.IF && place.result().get(0) != ResultCodes.DONE) {
+        status = ResultCodes.ELSE_RAN;
+      }
+      bytes += place.section == ResultCodes.branchOf(status) ? place.result().capacity() : 0;
+    }
+    ByteBuffer all = ByteBuffer.allocate(bytes).put((byte) status);
+    for (Place place : places) {
+      if (place.section == ResultCodes.branchOf(status)) {
+        all.put(place.result());
+      }
+    }
+    return all.flip();
+  }
+}

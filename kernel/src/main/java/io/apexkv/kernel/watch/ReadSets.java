@@ -1,0 +1,189 @@
+package io.apexkv.kernel.watch;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ReadStep;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A node's open {@link ReadSet}s, indexed by key hash. They are volatile: a read whose set is lost
+ * collects its keys again. While none is open, a write costs one comparison.
+ */
+public final class ReadSets {
+  private static final long MAX_BYTES = 32 << 20;
+
+  /** The heap for a parsed clause and its index entry, and as much for the set itself. */
+  private static final int CLAUSE_BYTES = 192;
+
+  /** Less than the second after which a leader refuses a client library's write. */
+  private static final long MAX_HOLD_NANOS = 750_000_000;
+
+  private final KernelClock clock;
+  private final long holdNanos;
+  private final long timeoutNanos;
+  private final LongMap<ReadSet> byId = new LongMap<>();
+  private final LongMap<List<ReadSet>> byHash = new LongMap<>();
+  private final LongLongMap holdsByGroup = new LongLongMap(0);
+  private long bytes;
+  private long sweepNanos = Long.MIN_VALUE;
+
+  public ReadSets(Timing timing, KernelClock clock) {
+    this.clock = clock;
+    holdNanos = Math.min(timing.overdueNanos(), MAX_HOLD_NANOS);
+    timeoutNanos = timing.leaderWaitNanos();
+  }
+
+  /** The longest delay of a writer. A hold also ends about this long after its last step. */
+  public long holdNanos() {
+    return holdNanos;
+  }
+
+  /** The open set with this id, or null. */
+  public @Nullable ReadSet find(long id) {
+    ReadSet set = byId.get(id);
+    if (set != null && set.isObsolete()) {
+      close(id);
+      return null;
+    }
+    return set;
+  }
+
+  /** Opens a set, which owns the clauses; null if there is no memory for it. */
+  public @Nullable ReadSet open(long id, Clauses clauses, Engine engine, GroupHistory history) {
+    if (bytes + bytesOf(clauses) > MAX_BYTES) {
+      return null;
+    }
+    bytes += bytesOf(clauses);
+    ReadSet set = new ReadSet(id, clauses, engine, history);
+    Check.that(byId.put(id, set) == null, "a read set is opened once");
+    for (long hash : set.hashes) {
+      List<ReadSet> readers = byHash.get(hash);
+      if (readers == null) {
+        readers = new ArrayList<>(1);
+        byHash.put(hash, readers);
+      }
+      if (readers.isEmpty() || !readers.getLast().equals(set)) {
+        readers.add(set);
+      }
+    }
+    return set;
+  }
+
+  private static long bytesOf(Clauses clauses) {
+    return 2L * clauses.buffer().capacity() + (clauses.count() + 1L) * CLAUSE_BYTES;
+  }
+
+  /** Keeps a set open, and sets its hold. */
+  public void refresh(ReadSet set, ReadStep.Hold hold) {
+    set.lastStepNanos = clock.nowNanos();
+    setHold(set, hold);
+  }
+
+  private void setHold(ReadSet set, ReadStep.Hold hold) {
+    boolean holds = hold != ReadStep.Hold.NONE;
+    if (holds != (set.hold != ReadStep.Hold.NONE)) {
+      set.heldSinceNanos = clock.nowNanos();
+      long count = holdsByGroup.remove(set.group) + (holds ? 1 : -1);
+      if (count > 0) {
+        holdsByGroup.put(set.group, count);
+      }
+    }
+    set.hold = hold;
+  }
+
+  /** Closes a set, if it is open. */
+  public void close(long id) {
+    ReadSet set = byId.remove(id);
+    if (set == null) {
+      return;
+    }
+    setHold(set, ReadStep.Hold.NONE);
+    bytes -= bytesOf(set.clauses);
+    for (long hash : set.hashes) {
+      List<ReadSet> readers = byHash.get(hash);
+      if (readers != null && readers.remove(set) && readers.isEmpty()) {
+        byHash.remove(hash);
+      }
+    }
+  }
+
+  void changed(long hash) {
+    List<ReadSet> readers = byHash.isEmpty() ? null : byHash.get(hash);
+    for (int i = 0; readers != null && i < readers.size(); i++) {
+      readers.get(i).isChanged = true;
+    }
+  }
+
+  void renewed(long hash, long expiryMillis) {
+    List<ReadSet> readers = byHash.isEmpty() ? null : byHash.get(hash);
+    for (int i = 0; readers != null && i < readers.size(); i++) {
+      readers.get(i).renewed(expiryMillis);
+    }
+  }
+
+  public boolean hasHolds(long group) {
+    return !holdsByGroup.isEmpty() && holdsByGroup.containsKey(group);
+  }
+
+  /** Whether a hold on a key delays a writer that has waited since this time. */
+  public boolean holds(long group, long hash, long sinceNanos, boolean hasLocks) {
+    List<ReadSet> readers = byHash.get(hash);
+    for (int i = 0; readers != null && i < readers.size(); i++) {
+      if (delays(readers.get(i), group, sinceNanos, hasLocks)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Like {@link #holds}, for a writer that may change any key. */
+  public boolean holdsAny(long group, long sinceNanos) {
+    for (int i = byId.first(); i >= 0; i = byId.next(i)) {
+      if (delays(byId.valueAt(i), group, sinceNanos, /* hasLocks= */ false)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A writer passes the holds that began after it, so a stream of readers cannot starve it. */
+  private boolean delays(ReadSet set, long group, long sinceNanos, boolean hasLocks) {
+    return set.group == group
+        && (hasLocks ? set.hold == ReadStep.Hold.FIRM : set.hold != ReadStep.Hold.NONE)
+        && set.heldSinceNanos <= sinceNanos
+        && clock.nowNanos() - sinceNanos < holdNanos;
+  }
+
+  /** Ends the holds and sets whose coordinators have become silent. */
+  public void flush() {
+    if (clock.nowNanos() < nextDeadlineNanos()) {
+      return;
+    }
+    sweepNanos = clock.nowNanos() + holdNanos / 4;
+    for (int i = byId.first(); i >= 0; i = byId.next(i)) {
+      ReadSet set = byId.valueAt(i);
+      long idleNanos = clock.nowNanos() - set.lastStepNanos;
+      if (idleNanos >= timeoutNanos) {
+        close(set.id);
+      } else if (idleNanos >= holdNanos) {
+        setHold(set, ReadStep.Hold.NONE);
+      }
+    }
+  }
+
+  public long nextDeadlineNanos() {
+    return byId.isEmpty() ? Long.MAX_VALUE : Math.max(sweepNanos, clock.nowNanos());
+  }
+
+  /** The estimated heap of all sets. */
+  public long bytes() {
+    return bytes;
+  }
+}

@@ -1,0 +1,281 @@
+package io.apexkv.kernel.node;
+
+import static io.apexkv.kernel.node.MiniClient.assertBegins;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Forward;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.ReadStep;
+import io.apexkv.kernel.wire.ResultCodes;
+import io.apexkv.kernel.wire.TxnStep;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reads across partitions. Node n leads group n, and $n stands for a hash tag of that group. */
+final class CrossPartitionReadTest {
+  private final MiniCluster cluster = new MiniCluster(3, 3);
+  private final MiniOperator operator = new MiniOperator(cluster);
+  private final List<ByteBuffer> delayed = new ArrayList<>();
+
+  @BeforeEach
+  void enable() {
+    cluster.raiseLevel(4);
+    cluster.electAll();
+    assertEquals("OK", operator.ask(1, new MapChange.EnableCrossPartitionTransactions()));
+    for (int group = 1; group <= 3; group++) {
+      lead(group, group);
+    }
+  }
+
+  private void lead(int group, int node) {
+    for (int i = 0; i < 20 && cluster.elect(group).node != node; i++) {
+      operator.client(1).ask(ClientCommand.TRANSFER_LEADER, new Payload().u64(group).u64(node));
+      cluster.run(200);
+    }
+    assertEquals(node, cluster.elect(group).node);
+  }
+
+  @AfterEach
+  void nothingIsLeft() {
+    cluster.healAll();
+    cluster.await(() -> heldBytes() == 0, "all reads are forgotten");
+  }
+
+  private long heldBytes() {
+    long[] sum = {0};
+    for (MiniServer server : cluster.servers) {
+      server.kernel.forEachHeldResource(
+          (name, count) -> sum[0] += name.contains("read") ? count : 0);
+    }
+    return sum[0];
+  }
+
+  private String keys(String text) {
+    for (int group = 1; group <= 3; group++) {
+      text = text.replace("$" + group, "{" + cluster.keyOf(group, "k") + "}");
+    }
+    return text;
+  }
+
+  private MiniClient send(int node, String text) {
+    MiniClient client = operator.client(node);
+    MiniTransaction.send(client, keys(text));
+    return client;
+  }
+
+  private String run(String text) {
+    return MiniTransaction.answer(send(3, text));
+  }
+
+  private static int stepOf(ByteBuffer frame) {
+    int request = PeerFrame.HEADER_BYTES + Forward.FIXED_BYTES;
+    return PeerFrame.kind(frame, 0) == PeerFrame.FORWARD
+            && ClientFrame.command(frame, request) == ClientCommand.TXN_STEP
+        ? TxnStep.step(frame, request + TxnStep.ENTRY)
+        : 0;
+  }
+
+  /** Starts a read at node 1, and delays its VALIDATE to node 2. */
+  private MiniClient collect(String text) {
+    cluster.fate =
+        (_, to, frame) ->
+            to == 2 && stepOf(frame) == ReadStep.VALIDATE && delayed.add(frame) ? 0 : 1;
+    MiniClient reader = send(1, text);
+    cluster.await(() -> !delayed.isEmpty(), "the read validates");
+    return reader;
+  }
+
+  /** Delivers the delayed VALIDATE, and delays the next one. */
+  private void validate() {
+    MiniCluster.Fate delaying = cluster.fate;
+    cluster.fate = (_, _, _) -> 1;
+    cluster.carry(1, 2, delayed.removeFirst());
+    cluster.fate = delaying;
+    cluster.run(15);
+  }
+
+  @Test
+  void answersAsOnePartitionDoes() {
+    String[] comparisons = {"ABSENT ?; ", "PRESENT ?; ", "VALUE ? 1; ", ""};
+    String[] writes = {"PUT ? 1", "PUT ? 22", "DEL ?"};
+    Random random = new Random(1);
+    for (int i = 0; i < 60; i++) {
+      String write = writes[random.nextInt(3)].replace("?", "$" + random.nextInt(1, 4));
+      run(write);
+      run(write.replace("$", "{one}"));
+      String text =
+          comparisons[random.nextInt(4)].replace("?", "$3")
+              + comparisons[random.nextInt(4)].replace("?", "$1")
+              + "GET $2; TTL $1 #1; GET $3; GET $2; ELSE; TTL $3; GET $1";
+      assertEquals(run(text.replace("$", "{one}")), run(text), text);
+    }
+  }
+
+  @Test
+  void readersNeedNoDiskAndDoNotWaitForEachOther() {
+    run("PUT $1 a");
+    run("GRANT $2 leased #90000");
+    long session = operator.client(1).newSession();
+    cluster.holdDisks(true);
+    List<MiniClient> readers = new ArrayList<>(List.of(operator.client(1)));
+    MiniTransaction.send(readers.getFirst(), session, 1, 1, keys("GET $1; GET $2"));
+    for (int i = 0; i < 50; i++) {
+      readers.add(send(1 + i % 3, "GET $1; GET $2"));
+    }
+    cluster.run(12);
+    assertEquals(0, heldBytes());
+    readers.forEach(reader -> assertEquals("THEN a leased", MiniTransaction.answer(reader)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PUT $2 a, GET $2, PUT $2other b, true",
+    "PUT $2 a, GET $2, PUT $2 b, false",
+    "PUT $2 a, GET $2, DEL $2, false",
+    "PUT $2 a, GET $2, EXPIRE $2 #9000, false",
+    "DEL $2, GET $2, PUT $2 b #1, false",
+    "PUT $2 a #30, GET $2, GET $2, false",
+    "GRANT $2 a #9000, GET $2, RENEW $2 #9000, true",
+    "GRANT $2 a #9000, TTL $2, RENEW $2 #9000, false",
+    "GRANT $2 a #9000, GET $2, RENEW $2 #1, false",
+    "GRANT $2 a #9000, GET $2, REVOKE $2, false"
+  })
+  void validatesOnlyWhatHasNotChanged(String first, String read, String between, boolean isValid) {
+    run(first);
+    MiniClient reader = collect("GET $1; " + read);
+    assertBegins("THEN", run(between));
+    cluster.run(40);
+    validate();
+    assertEquals(isValid, reader.hasAnswer());
+  }
+
+  @Test
+  void aDeposedLeaderValidatesNothing() {
+    MiniClient reader = collect("GET $1; GET $2");
+    cluster.fate = (_, to, _) -> to == 2 ? 0 : 1;
+    validate();
+    assertFalse(reader.hasAnswer());
+    cluster.restart(cluster.server(2));
+    cluster.healAll();
+    assertEquals("THEN absent absent", MiniTransaction.answer(reader));
+  }
+
+  @Test
+  void aLostReadDelaysAWriterOnlyOnce() {
+    collect("GET $1; GET $2");
+    run("PUT $2 a");
+    validate();
+    MiniClient writer = send(2, "INCR $2n #1; DEL $2");
+    assertEquals("THEN a", run("GET $2"));
+    assertBegins("THEN", run("PUT $2other b"));
+    cluster.run(100);
+    assertFalse(writer.hasAnswer());
+    assertEquals("THEN #1 done", MiniTransaction.answer(writer));
+    cluster.run(200);
+    MiniClient next = send(2, "DEL $2");
+    cluster.run(20);
+    assertTrue(next.hasAnswer());
+  }
+
+  /** No wait comes near the timeout of a hold, so none ends by it. */
+  @Test
+  void nobodyStarves() {
+    List<String> texts =
+        new ArrayList<>(
+            List.of(
+                "INCR $1a #1; INCR $2a #1",
+                "INCR $2a #1; INCR $1a #1",
+                "INCR $1unread #1; INCR $3b #1",
+                "INCR $1unread2 #1; INCR $3b #1",
+                "INCR $2c #1; INCR $3c #1",
+                "INCR $1d #1",
+                "INCR $3d #1"));
+    texts.addAll(
+        Collections.nCopies(12, "GET $1a; GET $2a; GET $3b; GET $2c; GET $3c; GET $1d; GET $3d"));
+    List<MiniClient> clients = new ArrayList<>();
+    texts.forEach(text -> clients.add(send(1 + clients.size() % 3, text)));
+    int[] sentMillis = new int[texts.size()];
+    for (int millis = 0; millis < 3000; millis++) {
+      cluster.step();
+      for (int i = 0; i < texts.size(); i++) {
+        assertTrue(millis - sentMillis[i] < 300, texts.get(i));
+        if (clients.get(i).hasAnswer()) {
+          String answer = MiniTransaction.answer(clients.get(i));
+          assertTrue(answer.matches("THEN (#.*|(\\w+) \\2 \\w+ (\\w+) \\3 .*)"), answer);
+          MiniTransaction.send(clients.get(i), keys(texts.get(i)));
+          sentMillis[i] = millis;
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void longResultsComeInPieces(boolean isOnDisk) {
+    if (isOnDisk) {
+      for (MiniServer server : cluster.servers) {
+        server.config =
+            server.config.with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 16 << 10));
+      }
+      cluster.setKnobs(Knobs.DEFAULT.with(Knob.READ_TXN_BYTES, 1));
+      cluster.restartAll();
+      cluster.electAll();
+    }
+    List<String> values = new ArrayList<>();
+    Payload read = new Payload();
+    int maxBytes = cluster.server(1).config.limits().maxValueBytes();
+    for (int i = 0; i < 80; i++) {
+      values.add(i % 8 == 0 ? "x".repeat(maxBytes - i) : "v" + i);
+      operator.client(1).write("key" + i, values.getLast());
+      MiniTransaction.append(read, "GET key" + i);
+    }
+    List<MiniClient> clients = List.of(operator.client(1), operator.client(1));
+    clients.forEach(client -> client.send(ClientCommand.LONG_READ, read));
+    for (MiniClient client : clients) {
+      ByteBuffer results = fetch(client).position(1);
+      for (String value : values) {
+        assertEquals(
+            value,
+            MiniClient.string(results.position(results.position() + ResultCodes.NUMBER_BYTES)));
+      }
+      assertBegins("BUSY: no results wait", client.ask(ClientCommand.LONG_READ, new Payload()));
+    }
+    assertBegins("TOO_LARGE", operator.client(1).ask(ClientCommand.READ_TXN, read));
+    MiniClient idle = operator.client(1);
+    idle.send(ClientCommand.LONG_READ, read);
+    assertEquals(ClientAnswer.RESULTS_PIECE, ClientFrame.command(idle.frame(), 0));
+    assertBegins("BUSY: an earlier", idle.ask(ClientCommand.LONG_READ, read));
+  }
+
+  private static ByteBuffer fetch(MiniClient client) {
+    ByteBuffer piece = client.frame();
+    assertEquals(
+        ClientAnswer.RESULTS_PIECE, ClientFrame.command(piece, 0), () -> MiniClient.text(piece));
+    piece.position(ClientFrame.HEADER_BYTES);
+    ByteBuffer results = ByteBuffer.allocate(piece.getInt() + piece.remaining()).put(piece);
+    while (results.hasRemaining()) {
+      client.send(ClientCommand.LONG_READ);
+      results.put(client.frame().position(ClientFrame.HEADER_BYTES + Integer.BYTES));
+    }
+    return results;
+  }
+}
