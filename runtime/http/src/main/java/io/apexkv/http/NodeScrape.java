@@ -203,6 +203,10 @@ final class NodeScrape {
         "Elections in which this node was a candidate.",
         meters.events(Trace.CANDIDATE));
     metrics.counter("elections_won", "Elections that this node won.", meters.events(Trace.LEADER));
+    metrics.counter(
+        "redis_split_commands",
+        "Redis commands that were not atomic, but ran key by key or partition by partition.",
+        meters.redisSplits());
   }
 
   private void resources(ServedNode node) {

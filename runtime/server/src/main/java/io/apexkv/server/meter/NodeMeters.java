@@ -26,6 +26,7 @@ public final class NodeMeters {
   private final AtomicLongArray events = new AtomicLongArray(Trace.values().length);
   private final AtomicLong clients = new AtomicLong();
   private final AtomicLong memoryBytes = new AtomicLong();
+  private final AtomicLong redisSplits = new AtomicLong();
   private final AtomicLong flushedNanos;
 
   /** All answers of a flush share one reading of the clock, because there may be thousands. */
@@ -74,6 +75,16 @@ public final class NodeMeters {
   /** How often the kernel reported an event. */
   public long events(Trace event) {
     return events.get(event.ordinal());
+  }
+
+  /** Redis commands that ran key by key, or partition by partition. */
+  public long redisSplits() {
+    return redisSplits.get();
+  }
+
+  /** For the host: a Redis command has lost its atomicity. */
+  public void countRedisSplit() {
+    redisSplits.incrementAndGet();
   }
 
   /** Open connections of clients. */

@@ -47,7 +47,11 @@ public enum RequestKind {
       case ClientCommand.PUT -> PUT;
       case ClientCommand.DEL -> DEL;
       case ClientCommand.CAS -> CAS;
-      case ClientCommand.TXN, ClientCommand.LONG_TXN, ClientCommand.READ_TXN -> TXN;
+      case ClientCommand.TXN,
+          ClientCommand.LONG_TXN,
+          ClientCommand.READ_TXN,
+          ClientCommand.LONG_READ ->
+          TXN;
       case ClientCommand.SCAN -> SCAN;
       case ClientCommand.HISTORY_WRITE -> HISTORY_WRITE;
       case ClientCommand.HISTORY_READ ->

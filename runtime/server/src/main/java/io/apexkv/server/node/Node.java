@@ -253,6 +253,7 @@ public final class Node {
     host.follow(core::map);
     AuthState logins = new AuthState(settings.audit());
     transport.useLogins(logins, new UserTablePublisher(settings, core, logins));
+    protocols.onRedisSplit(meters::countRedisSplit);
     protocols.serveRedis(
         settings.redisAtomicity(),
         new RedisInfoSupplier(settings, bounds, core, meters, logins, clock),

@@ -24,6 +24,7 @@ public final class Protocols {
   private RedisAtomicity atomicity = RedisAtomicity.WHOLE;
   private Supplier<RedisNodeInfo> facts = () -> RedisNodeInfo.atLevel(0);
   private @Nullable NodeAdmin admin;
+  private Runnable onRedisSplit = () -> {};
   private final RefoundGate refoundGate = new RefoundGate(System::nanoTime);
 
   /** Made for the first client that needs it. */
@@ -64,6 +65,11 @@ public final class Protocols {
     facts = itsFacts;
   }
 
+  /** See {@link RedisPort#onSplit}. Call it before the first connection. */
+  public void onRedisSplit(Runnable listener) {
+    onRedisSplit = listener;
+  }
+
   /**
    * A codec for a new connection.
    *
@@ -84,6 +90,7 @@ public final class Protocols {
     if (redis == null) {
       redis = new RedisPort(placement, wallMillis, atomicity, facts);
       redis.setAdmin(admin);
+      redis.onSplit(onRedisSplit);
     }
     return new RedisCodec(redis);
   }

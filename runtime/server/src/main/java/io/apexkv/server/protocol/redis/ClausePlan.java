@@ -42,6 +42,9 @@ final class ClausePlan {
     /** Of a GET: whether the value's length suffices. */
     boolean wantsLength;
 
+    /** Of a TTL: whether only the key's presence matters. */
+    boolean wantsPresence;
+
     int keyLength() {
       return keys.length(key);
     }
@@ -193,6 +196,7 @@ final class ClausePlan {
     clause.values = words;
     clause.value = NO_VALUE;
     clause.wantsLength = false;
+    clause.wantsPresence = false;
     return clause;
   }
 

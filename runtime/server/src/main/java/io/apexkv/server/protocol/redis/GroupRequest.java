@@ -3,11 +3,13 @@ package io.apexkv.server.protocol.redis;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.LongTxn;
+import io.apexkv.kernel.wire.ReadStep;
 import io.apexkv.server.protocol.redis.ClausePlan.Clause;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -15,14 +17,16 @@ import java.util.List;
 /**
  * Runs one Raft group's clauses of a Redis transaction atomically: as a TXN or READ_TXN if they
  * fit, else as a {@link LongTxnRequest}. With {@link #SEVERAL_GROUPS}, it runs a cross-partition
- * TXN. It retries only requests that certainly had no effect.
+ * TXN, or a LONG_READ. It retries only requests that certainly had no effect.
  */
 final class GroupRequest implements Errand {
 
   /** The maximum number of attempts while the response is BUSY. */
   static final int ATTEMPTS = 32;
 
-  /** In place of a group: the clauses span partitions, and {@linkplain #fitsTxn fit into a TXN}. */
+  /**
+   * In place of a group: the clauses span partitions, and {@linkplain #fitsAcross fit the limits}.
+   */
   static final long SEVERAL_GROUPS = -1;
 
   /** An attempt may wait seconds for locked keys, so their retries are also limited by time. */
@@ -38,10 +42,14 @@ final class GroupRequest implements Errand {
   private final long retryDeadlineMillis;
   private boolean shouldBackOff;
   private boolean isLong;
+  private boolean isLongRead;
   private boolean omitsValues;
   private int attempts;
   private @Nullable LongTxnRequest longRequest;
   private @Nullable ByteBuffer results;
+
+  /** The results of a LONG_READ while pieces are missing. */
+  private @Nullable ByteBuffer pieces;
 
   /**
    * @param clauses valid, non-empty, and ordered by section
@@ -64,11 +72,21 @@ final class GroupRequest implements Errand {
           "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");
     }
     isRead = clauses.stream().allMatch(clause -> clause.kind.isRead());
+    isLongRead = group == SEVERAL_GROUPS && fitsLongRead(conversation.port, clauses);
     isLong = (clauses.size() > Clauses.MOST && !isRead) || bytes > RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
-  static boolean fitsTxn(List<Clause> clauses) {
-    return clauses.size() <= Clauses.MOST && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
+  /** Whether clauses are within the limits of a cross-partition request. */
+  static boolean fitsAcross(RedisPort port, List<Clause> clauses) {
+    return (clauses.size() <= Clauses.MOST && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES)
+        || fitsLongRead(port, clauses);
+  }
+
+  private static boolean fitsLongRead(RedisPort port, List<Clause> clauses) {
+    return clauses.stream().allMatch(clause -> clause.kind.isRead())
+        && FeatureGate.CROSS_PARTITION_READS.isOpenAt(port.facts().level())
+        && clauses.size() <= ReadStep.MAX_CLAUSES
+        && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
   private static long bytesOf(List<Clause> clauses) {
@@ -87,6 +105,9 @@ final class GroupRequest implements Errand {
     if (shouldBackOff) {
       shouldBackOff = false;
       conversation.sink().nap();
+    } else if (pieces != null) {
+      conversation.port.frame.begin(ClientCommand.LONG_READ);
+      conversation.request();
     } else if (!isLong) {
       ask();
     } else if (longRequest != null) {
@@ -109,9 +130,10 @@ final class GroupRequest implements Errand {
     if (clauses.size() == 1 && first.kind == ClauseKind.GET && !omitsValues) {
       frame.begin(ClientCommand.GET_ITEM).putString(first.keys, first.key);
     } else {
-      frame.begin(isReadTxn() ? ClientCommand.READ_TXN : ClientCommand.TXN);
+      int command = isReadTxn() ? ClientCommand.READ_TXN : ClientCommand.TXN;
+      frame.begin(isLongRead ? ClientCommand.LONG_READ : command);
       for (Clause clause : clauses) {
-        if (omitsValues && clause.wantsLength) {
+        if ((omitsValues && clause.wantsLength) || (isLongRead && clause.wantsPresence)) {
           frame.putLength(clause);
         } else {
           frame.put(clause);
@@ -126,13 +148,19 @@ final class GroupRequest implements Errand {
     if (longRequest != null) {
       longRequest.answered(answer);
       results = longRequest.results();
+    } else if (answer.code() == ClientAnswer.RESULTS_PIECE) {
+      takePiece(answer);
+    } else if (pieces != null) {
+      throw answer.failure();
     } else if (!answer.isError()) {
       results = answer.copyResults();
     } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongTxn()) {
       isLong = true;
+    } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongRead()) {
+      isLongRead = true;
     } else if (answer.isError(ErrorWord.UNSUPPORTED) && omitsValues) {
       omitsValues = false; // the leader has not learned of level 3 yet
-    } else if (answer.isError(ErrorWord.UNSUPPORTED) && isReadTxn()) {
+    } else if (answer.isError(ErrorWord.UNSUPPORTED) && isReadTxn() && !isLongRead) {
       isLong = true; // the leader runs an older release
     } else if (attempts < ATTEMPTS && mayRetry(answer)) {
       shouldBackOff = isCrossPartition();
@@ -141,11 +169,29 @@ final class GroupRequest implements Errand {
     }
   }
 
+  private void takePiece(AnswerReader answer) {
+    int leftBytes = answer.buffer().getInt(answer.payload());
+    int length = answer.payloadBytes() - Integer.BYTES;
+    if (pieces == null) {
+      conversation.hold(leftBytes);
+      pieces = ByteBuffer.allocate(length + leftBytes);
+    }
+    pieces.put(answer.buffer().slice(answer.payload() + Integer.BYTES, length));
+    results = leftBytes == 0 ? pieces : null;
+  }
+
+  /** Where reads across partitions are atomic, those within one partition have the same limits. */
+  private boolean mayFitLongRead() {
+    return !isLongRead
+        && conversation.port.facts().crossPartitionTransactions()
+        && fitsLongRead(conversation.port, clauses);
+  }
+
   private boolean mayRetry(AnswerReader answer) {
     RedisError error = answer.failure();
     boolean isBusy = error.is(ErrorWord.BUSY) && !error.is(ErrorCause.KEY_BLOCKED);
     boolean hasTime = conversation.port.wallMillis.getAsLong() < retryDeadlineMillis;
-    if (!isCrossPartition()) {
+    if (!isCrossPartition() && !isLongRead) {
       return isBusy && (hasTime || !error.is(ErrorCause.TXN_CONFLICT));
     }
     boolean leaderLacksPolicy = error.is(ErrorCause.SEVERAL_PARTITIONS);

@@ -89,6 +89,8 @@ final class KeyCommands {
   private ReplyForm eachKey(ClauseKind kind, RedisWords words, ReplyForm form) {
     for (int key = KEY; key < words.count(); key++) {
       plan.then(kind, words, key);
+      plan.get(plan.count() - 1).wantsPresence =
+          kind == ClauseKind.TTL && (form == ReplyForm.COUNT || form == ReplyForm.TYPE);
     }
     return form;
   }

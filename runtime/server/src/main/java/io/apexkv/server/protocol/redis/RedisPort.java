@@ -36,6 +36,8 @@ public final class RedisPort {
   /** Null for a port without a node behind it. */
   @Nullable NodeAdmin admin;
 
+  Runnable onSplit = () -> {};
+
   private final Supplier<RedisNodeInfo> facts;
   private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
   private long lastId;
@@ -56,6 +58,11 @@ public final class RedisPort {
 
   public void setAdmin(@Nullable NodeAdmin newAdmin) {
     admin = newAdmin;
+  }
+
+  /** Sets the listener for commands that lose their atomicity. */
+  public void onSplit(Runnable listener) {
+    onSplit = listener;
   }
 
   RedisNodeInfo facts() {

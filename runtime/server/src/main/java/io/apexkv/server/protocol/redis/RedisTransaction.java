@@ -174,11 +174,12 @@ final class RedisTransaction implements Errand {
   private boolean sendPlan() {
     Map<Long, List<Clause>> clausesByGroup = clausesByGroup();
     if (isIndivisible || clausesByGroup.size() > 1) {
-      hasFallenBack = hasFallenBack || !GroupRequest.fitsTxn(plan.clauses());
+
       if (!hasFallenBack && policy.mustWait()) {
         return true;
       }
-      hasFallenBack |= !policy.isEnabled();
+      hasFallenBack |=
+          !policy.isEnabled() || !GroupRequest.fitsAcross(conversation.port, plan.clauses());
     }
     if (isIndivisible && hasFallenBack) {
       throw crossSlot();
@@ -345,6 +346,7 @@ final class RedisTransaction implements Errand {
       throw failure;
     }
     conversation.releaseErrandTo(heldBytes);
+    conversation.port.onSplit.run();
     keyByKey =
         new KeyByKey(conversation, commands.getFirst().command(), commands.getFirst().words());
   }
@@ -355,6 +357,9 @@ final class RedisTransaction implements Errand {
   }
 
   private void reply() {
+    if (done.size() > 1) {
+      conversation.port.onSplit.run();
+    }
     hasReplied = true;
     RespWriter out = conversation.port.out;
     AnswerReader results =

@@ -129,6 +129,21 @@ class CrossPartitionClusterTest {
   }
 
   @Test
+  void readsAreAtomicUpTo16MiB() throws IOException {
+    String large = "x".repeat(1 << 20);
+    assertEquals("+OK", redis.call("SET a " + large));
+    assertEquals("+OK", redis.call("SET b " + large));
+    assertEquals("+OK", redis.call("MULTI"));
+    assertEquals("+QUEUED", redis.call("MGET" + " a b".repeat(8)));
+    assertEquals("+QUEUED", redis.call("EXISTS" + " a b c d".repeat(2500)));
+    assertEquals(
+        "*[*[" + "\"L\", ".repeat(15) + "\"L\"], :5000]", redis.call("EXEC").replace(large, "L"));
+    assertEquals("+OK", redis.call("MULTI"));
+    assertEquals("+QUEUED", redis.call("MGET" + " a b".repeat(9)));
+    assertTrue(redis.call("EXEC").startsWith("-CROSSSLOT"));
+  }
+
+  @Test
   void mgetNeverSeesHalfOfAnMset() throws Exception {
     FutureTask<String> writer =
         new FutureTask<>(

@@ -26,18 +26,21 @@ class CrossPartitionCodecTest {
   private boolean isEnabled = true;
   private boolean awaitsPolicy;
   private long millis;
+  private int level = 3;
+  private int splits;
   private ScriptedConnection client = connect(RedisAtomicity.WHOLE);
 
   private ScriptedConnection connect(RedisAtomicity atomicity) {
-    return new ScriptedConnection(
-        new RedisPort(Placement.dealt(4), () -> millis, atomicity, this::info));
+    RedisPort port = new RedisPort(Placement.dealt(4), () -> millis, atomicity, this::info);
+    port.onSplit(() -> splits++);
+    return new ScriptedConnection(port);
   }
 
   private RedisNodeInfo info() {
     return new RedisNodeInfo(
         0,
         0,
-        3,
+        level,
         false,
         false,
         isEnabled,
@@ -160,6 +163,28 @@ class CrossPartitionCodecTest {
     assertEquals(2, namedKeys().size());
     client.error(error);
     assertEquals(1, namedKeys().size());
+  }
+
+  @Test
+  void atLevel4AReadJoinsItsPieces() {
+    level = 4;
+    client.receive("MGET a b\r\n");
+    client.answer(ClientAnswer.RESULTS_PIECE, new byte[] {0, 0, 0, 1, ResultCodes.THEN_RAN, 0});
+    assertEquals(List.of(ClientCommand.LONG_READ), pending());
+    client.answer(ClientAnswer.RESULTS_PIECE, new byte[] {0, 0, 0, 0, 0});
+    assertEquals("*2\r\n$-1\r\n$-1\r\n", client.replies());
+  }
+
+  @Test
+  void onlyAReadBeyondALongReadIsSplitAndCounted() {
+    level = 4;
+    client.receive("MGET a a\r\n");
+    client.error("TOO_LARGE: split it");
+    assertEquals(List.of(ClientCommand.LONG_READ), pending());
+    assertEquals(0, splits);
+    client.error("TOO_LARGE: split it");
+    assertEquals(List.of(ClientCommand.GET, ClientCommand.GET), pending());
+    assertEquals(1, splits);
   }
 
   @Test
