@@ -83,7 +83,11 @@ public enum FaultTrigger {
   /** A node receives a request of a backup. */
   BACKUP_REQUEST,
   /** A replica has applied part of a long entry, or some entries of a TTL reset. */
-  MID_JOB;
+  MID_JOB,
+  /** The COLLECT of a cross-partition read is in flight. */
+  READ_COLLECT,
+  /** Its VALIDATE is in flight. */
+  READ_VALIDATE;
 
   /** How many election timeouts a fault waits at most. */
   public static final int MAX_WAIT_TIMEOUTS = 4;

@@ -55,6 +55,8 @@ import static io.apexkv.sim.plan.FaultTrigger.MID_JOB;
 import static io.apexkv.sim.plan.FaultTrigger.OFFERED;
 import static io.apexkv.sim.plan.FaultTrigger.PATCHING;
 import static io.apexkv.sim.plan.FaultTrigger.PURGING;
+import static io.apexkv.sim.plan.FaultTrigger.READ_COLLECT;
+import static io.apexkv.sim.plan.FaultTrigger.READ_VALIDATE;
 import static io.apexkv.sim.plan.FaultTrigger.RECONFIGURING;
 import static io.apexkv.sim.plan.FaultTrigger.RECOVERED;
 import static io.apexkv.sim.plan.FaultTrigger.REPAIRING;
@@ -146,7 +148,7 @@ public enum Profile {
           .sometimes(FULL_MEMORY, SwarmOption.UPGRADE_TO_4)
           .groups(2, 3)
           .faults(DROP, DELAY, DUPLICATE, ONE_WAY_PARTITION, TRANSFER, DEPOSE, RESTORE)
-          .steps(TXN_PREPARE, TXN_COMMIT, TXN_CLEANUP, REPLICATING)),
+          .steps(TXN_PREPARE, TXN_COMMIT, TXN_CLEANUP, READ_COLLECT, READ_VALIDATE, REPLICATING)),
   REPAIR(
       new Focus()
           .always(DAMAGE)

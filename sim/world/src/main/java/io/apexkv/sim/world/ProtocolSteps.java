@@ -5,6 +5,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Forward;
 import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.ReadStep;
 import io.apexkv.kernel.wire.TxnStep;
 import io.apexkv.sim.plan.FaultTrigger;
 import java.nio.ByteBuffer;
@@ -50,6 +51,9 @@ final class ProtocolSteps {
     return switch (TxnStep.step(frames, request + TxnStep.ENTRY)) {
       case TxnStep.PREPARE -> FaultTrigger.TXN_PREPARE;
       case TxnStep.COMMIT -> FaultTrigger.TXN_COMMIT;
+      case ReadStep.COLLECT -> FaultTrigger.READ_COLLECT;
+      case ReadStep.VALIDATE -> FaultTrigger.READ_VALIDATE;
+      case ReadStep.CLOSE -> FaultTrigger.NONE;
       default -> FaultTrigger.TXN_CLEANUP;
     };
   }

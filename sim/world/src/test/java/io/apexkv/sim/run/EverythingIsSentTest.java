@@ -77,6 +77,15 @@ class EverythingIsSentTest {
         .limit(MAX_RUNS)
         .takeWhile(plan -> unused.contains("command PAUSE_WRITES"))
         .forEach(this::run);
+    small(
+            SwarmOption.LEVEL_2,
+            SwarmOption.LEVEL_3,
+            SwarmOption.LEVEL_4,
+            SwarmOption.CROSS_PARTITION)
+        .filter(plan -> plan.cluster().groups() == 2)
+        .limit(MAX_RUNS)
+        .takeWhile(plan -> unused.contains("command LONG_READ"))
+        .forEach(this::run);
     fitting(SwarmOption.LOST_MAJORITY, SwarmOption.KEYSPACES).limit(1).forEach(this::run);
     fitting(SwarmOption.LEVEL_2, SwarmOption.HISTORY).limit(1).forEach(this::run);
     fitting(SwarmOption.LEVEL_2, SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY)

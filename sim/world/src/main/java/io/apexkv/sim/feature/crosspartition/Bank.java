@@ -6,11 +6,13 @@ import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.oracle.Oracle;
 import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,25 @@ final class Bank extends Oracle {
     if (outcome instanceof TransactionResult result) {
       check(where, result.results().stream().map(each -> balance(each.value())).toList());
     }
+  }
+
+  /** Checks the answer to an {@link #audit} that was sent as a LONG_READ, if it is one piece. */
+  void checkPiece(ByteBuffer piece) {
+    if (piece.getInt() > 0) {
+      return;
+    }
+    List<Long> balances = new ArrayList<>();
+    for (int at = piece.position() + 1;
+        balances.size() < ACCOUNTS;
+        at += ResultCodes.bytesAt(piece, at)) {
+      byte[] value = null;
+      if (piece.get(at) == ResultCodes.ITEM) {
+        value = new byte[ResultCodes.bytesAt(piece, at) - ResultCodes.ITEM_BYTES];
+        piece.get(at + ResultCodes.ITEM_BYTES, value);
+      }
+      balances.add(balance(value));
+    }
+    check("in a LONG_READ", balances);
   }
 
   private void check(String where, List<Long> balances) {

@@ -4,12 +4,16 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.world.AdministratorLink;
 import java.nio.ByteBuffer;
@@ -44,6 +48,9 @@ final class BankClient extends SimClient {
     if (CrossPartitionFeature.isEnabled(world)) {
       think(this::act);
       think(this::forward);
+      if (Needs.gate(FeatureGate.CROSS_PARTITION_READS).test(world.plan())) {
+        think(this::auditAnywhere);
+      }
       world.plan().faults().stream().mapToLong(Fault::atNanos).distinct().forEach(this::burstAt);
     } else {
       think(this::start);
@@ -92,6 +99,20 @@ final class BankClient extends SimClient {
         ClientCommand.TXN,
         ByteBuffer.wrap(RawFrames.clauses(transfer().clauses()).array()),
         _ -> think(this::forward));
+  }
+
+  /** Any node coordinates a LONG_READ, as for its Redis clients. */
+  private void auditAnywhere() {
+    link.askOnce(
+        1 + (int) prng.below(world.size()),
+        ClientCommand.LONG_READ,
+        ByteBuffer.wrap(RawFrames.clauses(bank.audit(account()).clauses()).array()),
+        answer -> {
+          if (answer != null && ClientFrame.command(answer, 0) == ClientAnswer.RESULTS_PIECE) {
+            bank.checkPiece(answer.duplicate().position(ClientFrame.HEADER_BYTES));
+          }
+          think(this::auditAnywhere);
+        });
   }
 
   private Transaction transfer() {

@@ -114,11 +114,14 @@ final class CrossPartitionClient extends JournalingClient {
       later(1 + prng.below(MEAN_THINK_NANOS / 8), this::die);
     }
     int family = (int) prng.below(FAMILIES);
-    switch ((int) prng.below(16)) {
+    switch ((int) prng.below(CrossPartitionFeature.hasLockFreeReads(world) ? 22 : 16)) {
       case 0, 1 -> useLock();
       case 2 -> useLease();
       case 3, 4 -> raceReads(families.get(family));
       case 5 -> raceExpiry(families.getLast());
+      case 16, 17, 18 -> raceWrites(families.get(family), family > 0);
+      case 19, 20 -> raceLease();
+      case 21 -> readAcross(families.get(family), 1);
       default -> invoke(generator.next(families.get(family), family > 0), _ -> think());
     }
   }
@@ -146,13 +149,72 @@ final class CrossPartitionClient extends JournalingClient {
     invoke(Drawn.of(fenced), _ -> think());
   }
 
-  /** A transaction is refused while one of its keys has a lease. */
+  /** Two-phase commit is refused while one of its keys has a lease. */
   private void useLease() {
     Transaction next =
         prng.chance(1, 2)
             ? new Transaction().grant(lease, millisBelow(300))
             : new Transaction().get(families.getFirst().getFirst()).get(lease);
     invoke(Drawn.of(next), _ -> think());
+  }
+
+  /** Reads across partitions while the keys change in turn. */
+  private void raceWrites(List<String> keys, boolean mayExpire) {
+    writeInTurn(keys, mayExpire, 4);
+    readAcross(keys, 3);
+  }
+
+  private void writeInTurn(List<String> keys, boolean mayExpire, int left) {
+    byte[] key = keys.get(left % 2).getBytes(UTF_8);
+    Transaction write =
+        switch ((int) prng.below(mayExpire ? 4 : 2)) {
+          case 0 -> new Transaction().delete(key);
+          case 1 -> new Transaction().put(key, generator.newValue());
+          case 2 -> new Transaction().put(key, generator.newValue(), millisBelow(20));
+          default -> new Transaction().expire(key, millisBelow(20));
+        };
+    invoke(
+        Drawn.of(write),
+        outcome -> {
+          if (left > 1 && outcome instanceof TransactionResult) {
+            later(1, () -> writeInTurn(keys, mayExpire, left - 1));
+          }
+        });
+  }
+
+  /** Reads a leased key while its lease is renewed, shortened or revoked. */
+  private void raceLease() {
+    Transaction change =
+        prng.chance(1, 3)
+            ? new Transaction().revoke(lease)
+            : new Transaction().renew(lease, millisBelow(30));
+    invoke(
+        Drawn.of(new Transaction().grant(lease, millisBelow(300))),
+        _ ->
+            later(
+                1,
+                () -> {
+                  invoke(Drawn.of(change), _ -> {});
+                  readAcross(List.of(families.getFirst().getFirst(), lease), 3);
+                }));
+  }
+
+  private void readAcross(List<String> keys, int left) {
+    Transaction read =
+        prng.chance(1, 4) ? new Transaction().ifPresent(keys.get(1)) : new Transaction();
+    keys.forEach(read::get);
+    if (prng.chance(1, 6)) {
+      read.timeToLive(keys.get(1));
+    }
+    read.otherwise().get(keys.getFirst());
+    invoke(
+        Drawn.of(read),
+        outcome ->
+            later(
+                1,
+                left > 1 && outcome instanceof TransactionResult
+                    ? () -> readAcross(keys, left - 1)
+                    : this::think));
   }
 
   /** Reads two keys in turn during their transaction. No old value may follow a new one. */

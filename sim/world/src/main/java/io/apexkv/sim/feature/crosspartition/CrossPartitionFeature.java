@@ -93,6 +93,10 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     return world.newestMap().policy().crossPartitionTransactions();
   }
 
+  static boolean hasLockFreeReads(World world) {
+    return isEnabled(world) && world.newestMap().allows(FeatureGate.CROSS_PARTITION_READS);
+  }
+
   @Override
   public void prepare() {
     enable(new AdministratorLink(world));
@@ -127,6 +131,10 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   public void settle() {
     if (isEnabled(world)) {
       new HotKeys(context, bank).run();
+    }
+    boolean hasSpace = !context.plan().cluster().hasFewChunks() && !context.isSomeDiskFull();
+    if (hasLockFreeReads(world) && hasSpace) {
+      ReadProgress.check(context, bank);
     }
     context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);
     bank.checkAtRest("in the end", world);

@@ -25,6 +25,7 @@ final class RequestFuzzer implements WorldObserver {
           ClientCommand.GET_ITEM,
           ClientCommand.SCAN,
           ClientCommand.READ_TXN,
+          ClientCommand.LONG_READ,
           ClientCommand.PREFETCH_TXN,
           ClientCommand.COUNT_KEYS,
           ClientCommand.WATCH,

@@ -1,0 +1,48 @@
+package io.apexkv.sim.feature.crosspartition;
+
+import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.world.Violation;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The check that audits, transfers and plain writes all finish, while none of them pauses. */
+final class ReadProgress {
+  private static final int SUCCESSES = 2;
+
+  private ReadProgress() {}
+
+  static void check(RunContext context, Bank bank) {
+    List<HotKeyClient> clients = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      for (Transaction each :
+          List.of(bank.audit(i), bank.transfer(i, i, 1), bank.transfer(2 * i + 2, 2 * i + 3, 1))) {
+        clients.add(new HotKeyClient(context.world(), context.endpoint(i), each, () -> {}));
+      }
+    }
+    clients.forEach(HotKeyClient::start);
+    for (int round = 0; round < SUCCESSES; round++) {
+      clients.forEach(HotKeyClient::resetSuccesses);
+      context.await(
+          CrossPartitionFeature.TIMEOUT_NANOS,
+          CrossPartitionFeature.STEP_NANOS,
+          () -> starvation(clients));
+    }
+    clients.forEach(HotKeyClient::stop);
+    context.await(
+        CrossPartitionFeature.TIMEOUT_NANOS,
+        CrossPartitionFeature.STEP_NANOS,
+        () ->
+            context.convergence().unanswered(clients.stream().mapToInt(SimClient::pending).sum()));
+    clients.forEach(HotKeyClient::close);
+  }
+
+  private static @Nullable Violation starvation(List<HotKeyClient> clients) {
+    List<Integer> successes = clients.stream().map(HotKeyClient::successes).toList();
+    return successes.contains(0)
+        ? new Violation(HotKeys.NAME, "readers and writers finished " + successes + " transactions")
+        : null;
+  }
+}
