@@ -67,6 +67,23 @@ final class ReadSetsTest implements GroupHistory.Clock {
   }
 
   @Test
+  void aKeyExpiresBeforeATickRemovesIt() {
+    set.restart(1);
+    set.saw(20, 10);
+    assertTrue(set.isValid(1, 19));
+    assertFalse(set.isValid(1, 20));
+    sets.renewed(set.hashes[0], 15);
+    assertFalse(set.isValid(1, 15));
+  }
+
+  @Test
+  void aWriterPassesAHoldThatBeganAfterIt() {
+    sets.refresh(set, ReadStep.Hold.FIRM);
+    assertTrue(sets.holds(1, set.hashes[0], set.heldSinceNanos, /* hasLocks= */ false));
+    assertFalse(sets.holds(1, set.hashes[0], set.heldSinceNanos - 1, /* hasLocks= */ false));
+  }
+
+  @Test
   void aRenewalMayReviveAnExpiredKey() {
     set.restart(1);
     set.saw(5, 10);
