@@ -175,6 +175,9 @@ public final class AddressAnnouncer {
     return List.of(
         retry("address", () -> announce(node)),
         retry("peer-locator", () -> seeds.size() < 2 || locator.locate(node.locations(), isMoving)),
+        retry(
+            "client-routes",
+            () -> !isMoving && locator.reopenRoutes(node.routes(), settings.node(), advertised)),
         retry("copy-check", () -> checkForOriginal(node)));
   }
 
@@ -195,8 +198,8 @@ public final class AddressAnnouncer {
 
   private boolean announce(Node node) {
     if (advertised.equals(savedAddress) || tryAnnounce()) {
-      isMoving = false;
       node.locations().restrictTo(List.of());
+      isMoving = false;
       return true;
     }
     if (original != null) {

@@ -8,6 +8,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapReport;
+import io.apexkv.server.net.ClientRoutes;
 import io.apexkv.server.net.PeerLocations;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,6 +51,31 @@ record PeerLocator(NodeDialer dialer, String local, List<String> seeds) {
     } catch (IOException recovering) {
       return false;
     }
+  }
+
+  /**
+   * After this node's move, reopens the routes to connected peers that have stayed at unlisted
+   * addresses. Returns true once no route is closed.
+   */
+  boolean reopenRoutes(ClientRoutes routes, int self, String newAddress) {
+    routes
+        .closedAddresses()
+        .forEach(
+            (server, address) -> {
+              if (routes.isConnected(server) && knowsMove(address, self, newAddress)) {
+                routes.reopen(address);
+              }
+            });
+    return routes.closedAddresses().isEmpty();
+  }
+
+  /** The original of a copied peer never learns this node's new address. */
+  private boolean knowsMove(String peer, int self, String newAddress) {
+    return new AdminClient(dialer, peer, RESPONSE_TIMEOUT)
+        .tryCall(NodeConnection::map)
+        .map(report -> report.map().server(self))
+        .filter(row -> row.hasMoved() && row.address().equals(newAddress))
+        .isPresent();
   }
 
   private boolean knowsLeaderAndPeers(ClusterDescription self, MapReport report) {

@@ -76,6 +76,24 @@ public final class ClientRoutes {
     connected.remove(server);
   }
 
+  /** The peers' current addresses that this node's move has closed, by server. */
+  public synchronized Map<Integer, String> closedAddresses() {
+    Map<Integer, String> closed = new HashMap<>(current);
+    closed.remove(self);
+    closed.values().retainAll(unlisted);
+    return closed;
+  }
+
+  /** Opens an address whose server has proved to be this node's peer. */
+  public synchronized void reopen(String address) {
+    unlisted.remove(address);
+  }
+
+  /** Whether a peer has passed the handshake, and is still connected. */
+  public synchronized boolean isConnected(int server) {
+    return connected.containsKey(server);
+  }
+
   /** Whether any peer has passed the handshake since the node started. */
   public synchronized boolean hasAcceptedPeer() {
     return hasAcceptedPeer;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -53,5 +54,19 @@ class ClientRoutesTest {
     routes.mapChanged(
         ClusterMap.ofFounders(List.of(new Member(1, "x:1"), new Member(2, "y:1")), 1));
     assertEquals(Optional.of("y:1"), routes.translate("b:1", "local:1"));
+  }
+
+  @Test
+  void aReopenedAddressStaysOpen() {
+    locations.restrictTo(List.of("x:1", "y:1"));
+    routes.mapChanged(ClusterMap.ofFounders(ORIGINAL, 1));
+    locations.restrictTo(List.of());
+    routes.peerUp(2, "");
+    assertEquals(Map.of(2, "b:1"), routes.closedAddresses());
+
+    routes.reopen("b:1");
+    routes.mapChanged(ClusterMap.ofFounders(ORIGINAL, 1));
+    assertEquals(Map.of(), routes.closedAddresses());
+    assertEquals(Optional.of("b:1"), routes.translate("b:1", "local:1"));
   }
 }
