@@ -1,5 +1,6 @@
 package io.apexkv.sim.mutants;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +73,18 @@ class MutantCatalogTest {
   void allPackagedMutantsApplyToTheSources() {
     Mutants.requireAllValid();
     assertEquals("ack-before-sync", Mutants.find("010").orElseThrow().name());
+  }
+
+  /** {@link ScenarioTeethTest} itself runs only in the long tier. */
+  @Test
+  void theBugsOfAllScenariosApplyToTheSources() {
+    for (ScenarioTeethTest.Tooth tooth : ScenarioTeethTest.teeth()) {
+      Map<String, String> edited = new HashMap<>();
+      for (Edit edit : tooth.bug()) {
+        String source = edited.computeIfAbsent(edit.className(), Sources.packaged()::of);
+        edited.put(edit.className(), assertDoesNotThrow(() -> edit.in(source), tooth::scenario));
+      }
+    }
   }
 
   @Test

@@ -171,7 +171,7 @@ class ScenarioTeethTest {
             List.of(
                 new Edit(
                     "io.apexkv.kernel.store.snapshot.SnapshotWriter",
-                    "level >= ClusterLevel.THREE",
+                    "FeatureGate.SNAPSHOT_PARITY.isOpenAt(level)",
                     "false")),
             "never reported"),
         checked("everything-at-once", ofMutant(101), "durability"));
