@@ -2,10 +2,12 @@ package io.apexkv.sim.marks;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.sim.plan.CorruptionSite;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.KnobOverride;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.PlannedDamage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -91,7 +93,8 @@ public record KnobMark(Knob knob) implements Mark {
           SNAPSHOT_SAVE_BYTES,
           SNAPSHOT_LOAD_BYTES ->
           Needs.NOTHING;
-      case REPAIR_LARGE_LOSS_BYTES -> Needs.RANGE_REPAIRS.and(quorum);
+      case REPAIR_LARGE_LOSS_BYTES ->
+          Needs.RANGE_REPAIRS.and(quorum).and(KnobMark::hasOnlyRepairableTables);
       case BACKUP_BACKLOG_BYTES -> Needs.any(FaultKind.RESTORE);
       // The watches of tenants may be refused, but those of the watch clients must begin.
       case NODE_WATCHES -> Needs.clients(ExtraWorkload.WATCHES).negate().and(Plan::hasUsers);
@@ -168,5 +171,16 @@ public record KnobMark(Knob knob) implements Mark {
           ANTI_ENTROPY_FETCH_BYTES ->
           quorum;
     };
+  }
+
+  /**
+   * After a large loss, a server without an intact peer waits for an operator. So a plan that may
+   * corrupt the tables of several servers must not count one sector as a large loss.
+   */
+  private static boolean hasOnlyRepairableTables(Plan plan) {
+    return plan.faults().stream()
+        .filter(fault -> fault.kind() == FaultKind.DAMAGE)
+        .map(fault -> PlannedDamage.of(fault.magnitude()))
+        .allMatch(damage -> damage.site() != CorruptionSite.TABLE || damage.isRepairable());
   }
 }

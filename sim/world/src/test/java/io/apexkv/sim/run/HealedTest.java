@@ -124,7 +124,8 @@ class HealedTest {
     DamageLocation copies = new DamageLocation(DamagedPart.LOCAL_GROUP, null);
     SubjectFactory lying =
         Sabotage.reporting(List.of(new RepairTracker.Open(copies, Config.LOCAL_GROUP, 0, 0, true)));
-    assertFails(run(2, ONE, lying), "does not repair");
+    assertFails(
+        run(2, ONE, lying), "does not repair its quorum copies of group 1025, and is stuck");
   }
 
   @Test

@@ -121,7 +121,12 @@ final class RepairOracle extends Oracle {
 
   private static String describe(RepairTracker.Open open) {
     DamagedPart part = open.place().part();
-    return ("its " + part.label() + " of group " + open.group() + " in " + open.place().file())
+    FileId file = open.place().file();
+    return ("its "
+            + part.label()
+            + " of group "
+            + open.group()
+            + (file == null ? "" : " in " + file))
         + (open.isStuck() ? ", and is stuck" : "");
   }
 }
