@@ -70,6 +70,10 @@ final class Focus {
     return set(options, wanted, 20);
   }
 
+  Focus inPercent(int percent, SwarmOption... wanted) {
+    return set(options, wanted, percent);
+  }
+
   Focus clients(ExtraWorkload... wanted) {
     return set(clients, wanted, 100);
   }

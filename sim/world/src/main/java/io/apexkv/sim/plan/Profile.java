@@ -264,8 +264,9 @@ public enum Profile {
           .steps(RECONFIGURING, ANTI_ENTROPY, COORDINATING, PURGING)),
   UPGRADES(
       new Focus()
-          .always(UPGRADE_TO_3)
-          .often(LEVEL_3)
+          .always(SwarmOption.LEVEL_4, SwarmOption.UPGRADE_TO_4)
+          // An upgrade from a lower level takes precedence, so half of the plans start at level 3.
+          .inPercent(38, UPGRADE_TO_3)
           .sometimes(UPGRADE, KEYSPACES)
           .anyData()
           .faults(POWER_LOSS, CRASH_WRITING, STOP, DEPOSE)

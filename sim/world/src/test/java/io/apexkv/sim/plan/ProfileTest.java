@@ -3,6 +3,7 @@ package io.apexkv.sim.plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioWriter;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,5 +56,31 @@ class ProfileTest {
             .filter(Planner.SWARM_FAULTS::contains)
             .distinct()
             .toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UPGRADE,200", "UPGRADE_TO_3,300", "UPGRADE_TO_4,500"})
+  void upgradesStartAtEveryReleasedLevel(SwarmOption upgrade, double ofThousand) {
+    long count =
+        LongStream.range(0, 1000)
+            .filter(seed -> Profile.UPGRADES.config(seed).has(upgrade))
+            .count();
+    assertEquals(ofThousand, (double) count, 50);
+  }
+
+  @Test
+  void aSectorIsALargeLossOnlyWherePeersStayIntact() {
+    List<PlannedDamage> damages =
+        LongStream.range(0, 200)
+            .mapToObj(
+                seed -> Features.plan(Profile.REPAIR.config(seed).with(SwarmOption.KEYSPACES)))
+            .filter(plan -> plan.cluster().lowers(Knob.REPAIR_LARGE_LOSS_BYTES))
+            .flatMap(plan -> plan.faults().stream())
+            .filter(fault -> fault.kind() == FaultKind.DAMAGE)
+            .map(fault -> PlannedDamage.of(fault.magnitude()))
+            .filter(damage -> damage.site() == CorruptionSite.TABLE)
+            .toList();
+    assertEquals(
+        List.of(true), damages.stream().map(PlannedDamage::isRepairable).distinct().toList());
   }
 }
