@@ -4,9 +4,11 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.WithheldServers;
 import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.admin.health.NodeReadiness;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
@@ -44,6 +46,7 @@ import java.util.concurrent.ExecutionException;
 public final class ApexNode implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration MAP_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   private final NodeSettings settings;
@@ -102,6 +105,20 @@ public final class ApexNode implements AutoCloseable {
   /** This node's "host:port", for other clients and for {@code apex status --servers}. */
   public String address() {
     return address;
+  }
+
+  /**
+   * The number of servers in the cluster, including those that are down; empty if this node does
+   * not answer. A node that has changed its address may {@linkplain ApexClient#describe() describe}
+   * fewer.
+   */
+  public Optional<Integer> memberCount() {
+    return new AdminClient(NodeDialer.of(settings.tls()), settings.localAddress(), COUNT_TIMEOUT)
+        .tryCall(
+            node -> {
+              ClusterDescription own = node.describe();
+              return own.members().size() + WithheldServers.of(own, node).size();
+            });
   }
 
   /**

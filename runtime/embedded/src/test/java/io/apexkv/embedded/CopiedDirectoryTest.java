@@ -10,6 +10,7 @@ import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.admin.MapClient;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
+import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.Member;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.node.MetadataFiles;
@@ -81,6 +82,12 @@ class CopiedDirectoryTest {
     List<ApexNode> originals = start("data", old);
     try (ApexClient remote = ApexClient.connect(moved.getFirst())) {
       remote.put("k", "copy");
+      assertEquals(
+          3,
+          Stream.generate(copies.getFirst()::memberCount)
+              .flatMap(Optional::stream)
+              .findFirst()
+              .orElseThrow());
       ClusterDiscovery found =
           new ClusterDiscovery(Duration.ofSeconds(30)).askSeeds(moved.subList(0, 1)).askMembers();
       copies.forEach(ApexNode::close);
@@ -92,6 +99,29 @@ class CopiedDirectoryTest {
     } finally {
       copies.forEach(ApexNode::close);
       originals.forEach(ApexNode::close);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aMovedNodeReachesAnUnlistedPeerThatHasStayed() throws Exception {
+    List<String> free = freeAddresses(4);
+    List<ApexNode> nodes = start("data", free.subList(0, 3));
+    nodes.getLast().close();
+    // The unlisted member is the first, which dials the others.
+    try (ApexNode moved =
+        ApexNode.builder(directory.resolve("data2"))
+            .address(free.get(3))
+            .members(free.get(1) + "," + free.get(3))
+            .start()) {
+      ClusterDescription peer = null;
+      while (peer == null) {
+        Thread.sleep(10);
+        peer = moved.client().describeAsync(free.getFirst()).exceptionally(_ -> null).get();
+      }
+      assertEquals(1, peer.node());
+    } finally {
+      nodes.forEach(ApexNode::close);
     }
   }
 

@@ -58,15 +58,15 @@ final class NodeScrape {
     scrape.tls(node.settings().tls());
     scrape.certificates(node.certificates());
     scrape.logins(node.logins());
-    description.ifPresent(
-        told -> scrape.state(told, told.members().size() + node.withheld(told).size()));
+    List<Integer> members = description.map(node::memberIds).orElse(List.of());
+    description.ifPresent(told -> scrape.state(told, members.size()));
     description.map(ClusterDescription::groups).ifPresent(scrape::groups);
     if (description.isPresent()) {
       keyspaces.own().ifPresent(state -> new KeyspaceScrape(state, scrape.metrics).collect());
       NodeRepairs.own(node)
           .ifPresent(
               report -> {
-                new StorageMetrics(report, scrape.metrics).collect(description.get());
+                new StorageMetrics(report, scrape.metrics).collect(description.get(), members);
                 new TxnMetrics(report.transactions(), scrape.metrics).collect();
               });
     }

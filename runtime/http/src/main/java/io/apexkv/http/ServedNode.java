@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -74,10 +75,21 @@ public record ServedNode(
     return new AdminClient(dialer(), address, ClusterSurvey.PATIENCE);
   }
 
-  /** The members that this node's description omits. */
+  /** The members that this node's description omits. Empty while the node reports no map. */
   List<Member> withheld(ClusterDescription own) {
-    return WithheldServers.of(own, admin(localAddress())).stream()
+    return admin(localAddress())
+        .tryCall(node -> WithheldServers.of(own, node))
+        .orElse(List.of())
+        .stream()
         .map(one -> new Member(one.node(), one.address()))
+        .toList();
+  }
+
+  /** The ids of the described and the withheld members. */
+  List<Integer> memberIds(ClusterDescription own) {
+    return Stream.concat(
+            own.members().stream().map(ClusterDescription.Member::node),
+            withheld(own).stream().map(Member::node))
         .toList();
   }
 

@@ -18,7 +18,7 @@ record StorageMetrics(RepairReport report, MetricFamilies metrics) {
   /** Bounds the number of time series. */
   private static final int MAX_NAMED_RANGES = 8;
 
-  void collect(ClusterDescription description) {
+  void collect(ClusterDescription description, List<Integer> members) {
     Scrubs scrubs = report.scrubs();
     metrics.counter("damages_found", "Damages that this node has found.", report.found());
     metrics.counter("damages_repaired", "Damages that it has repaired.", report.repaired());
@@ -39,7 +39,7 @@ record StorageMetrics(RepairReport report, MetricFamilies metrics) {
         "1 if a write of the log has been in flight for a second.",
         report.diskHangs() ? 1 : 0);
     ranges();
-    lagging(description);
+    lagging(members);
     tables(report.tables());
   }
 
@@ -95,14 +95,14 @@ record StorageMetrics(RepairReport report, MetricFamilies metrics) {
     }
   }
 
-  private void lagging(ClusterDescription description) {
+  private void lagging(List<Integer> members) {
     var gauge =
         metrics.gauge(
             "peer_lagging",
             "1 if that server falls behind although this node slows writes down for it.");
-    for (ClusterDescription.Member member : description.members()) {
-      boolean lags = report.laggingPeers().contains(member.node());
-      gauge.add(lags ? 1 : 0, "peer", Integer.toString(member.node()));
+    for (int member : members) {
+      boolean lags = report.laggingPeers().contains(member);
+      gauge.add(lags ? 1 : 0, "peer", Integer.toString(member));
     }
   }
 }

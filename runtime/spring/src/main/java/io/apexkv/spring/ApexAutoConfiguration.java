@@ -3,6 +3,7 @@ package io.apexkv.spring;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
+import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.embedded.ApexNode;
 import io.apexkv.embedded.ApexNodeBuilder;
 import io.apexkv.kernel.base.Nullable;
@@ -33,9 +34,15 @@ public final class ApexAutoConfiguration {
   ApexAutoConfiguration() {}
 
   /** An embedded node, for the beans that must also load without {@code apexkv-embedded}. */
-  record LocalNode(ApexClient client, String address, Supplier<Optional<String>> notReadyReason) {
-    static @Nullable String addressOf(ObjectProvider<LocalNode> node) {
-      return node.stream().map(LocalNode::address).findAny().orElse(null);
+  record LocalNode(
+      ApexClient client,
+      String address,
+      Supplier<Optional<String>> notReadyReason,
+      Supplier<Optional<Integer>> memberCount) {
+    /** Prefers the embedded node's count, because a description may omit members. */
+    static int countMembers(@Nullable LocalNode local, ClusterDescription description) {
+      int described = description.members().size();
+      return local == null ? described : local.memberCount().get().orElse(described);
     }
   }
 
@@ -92,7 +99,7 @@ public final class ApexAutoConfiguration {
 
     @Bean
     LocalNode apexLocalNode(ApexNode node) {
-      return new LocalNode(node.client(), node.address(), node::notReadyReason);
+      return new LocalNode(node.client(), node.address(), node::notReadyReason, node::memberCount);
     }
   }
 
@@ -112,7 +119,7 @@ public final class ApexAutoConfiguration {
   static class MetricsConfiguration {
     @Bean
     MeterBinder apexMetrics(ApexClient client, ObjectProvider<LocalNode> node) {
-      return new ApexMetrics(client, LocalNode.addressOf(node));
+      return new ApexMetrics(client, node.getIfAvailable());
     }
   }
 

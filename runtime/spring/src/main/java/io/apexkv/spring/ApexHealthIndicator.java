@@ -3,6 +3,7 @@ package io.apexkv.spring;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.spring.ApexAutoConfiguration.LocalNode;
 import java.util.Optional;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -14,12 +15,12 @@ import org.springframework.boot.health.contributor.Status;
  */
 final class ApexHealthIndicator extends AbstractHealthIndicator {
   private final ApexClient client;
-  private final ApexAutoConfiguration.@Nullable LocalNode local;
+  private final @Nullable LocalNode local;
 
   /**
    * @param local the embedded node; null to ask any node
    */
-  ApexHealthIndicator(ApexClient client, ApexAutoConfiguration.@Nullable LocalNode local) {
+  ApexHealthIndicator(ApexClient client, @Nullable LocalNode local) {
     super("ApexKV health check failed");
     this.client = client;
     this.local = local;
@@ -37,7 +38,7 @@ final class ApexHealthIndicator extends AbstractHealthIndicator {
         .status(isUp ? Status.UP : Status.DOWN)
         .withDetail("node", node.node())
         .withDetail("state", node.state())
-        .withDetail("members", node.members().size())
+        .withDetail("members", LocalNode.countMembers(local, node))
         .withDetail("leaderlessPartitions", leaderless);
   }
 }

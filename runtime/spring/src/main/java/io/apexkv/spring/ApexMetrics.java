@@ -3,6 +3,7 @@ package io.apexkv.spring;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.spring.ApexAutoConfiguration.LocalNode;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -18,27 +19,27 @@ final class ApexMetrics implements MeterBinder {
   private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ApexClient client;
-  private final @Nullable String address;
+  private final @Nullable LocalNode local;
   private Optional<ClusterDescription> cached = Optional.empty();
   private long expiryNanos = System.nanoTime();
 
   /**
-   * @param address of the embedded node; null to ask any node
+   * @param local the embedded node; null to ask any node
    */
-  ApexMetrics(ApexClient client, @Nullable String address) {
+  ApexMetrics(ApexClient client, @Nullable LocalNode local) {
     this.client = client;
-    this.address = address;
+    this.local = local;
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
     Gauge.builder("apexkv.up", () -> describe().isPresent() ? 1 : 0).register(registry);
-    gauge("apexkv.members", node -> node.members().size()).register(registry);
+    gauge("apexkv.members", node -> LocalNode.countMembers(local, node)).register(registry);
     gauge(
             "apexkv.partitions.leaderless",
             node -> node.groups().stream().filter(group -> group.leader() == 0).count())
         .register(registry);
-    if (address != null) {
+    if (local != null) {
       gauge(
               "apexkv.node.leaderships",
               node -> node.groups().stream().filter(group -> group.leader() == node.node()).count())
@@ -73,7 +74,7 @@ final class ApexMetrics implements MeterBinder {
     if (System.nanoTime() - expiryNanos >= 0) {
       cached =
           client
-              .describeAsync(address)
+              .describeAsync(local == null ? null : local.address())
               .orTimeout(CACHE_NANOS, TimeUnit.NANOSECONDS)
               .handle((node, error) -> Optional.ofNullable(node))
               .join();

@@ -75,10 +75,7 @@ public final class TransferCommand extends ClusterCommand {
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
     Reachable nodes = servers.reach(dir);
     ClusterDescription cluster = describe(nodes.addresses().getFirst());
-    var withheld =
-        WithheldServers.of(
-            cluster,
-            AdminClient.of(nodes.addresses().getFirst(), Duration.ofSeconds(timeoutSeconds)));
+    var withheld = withheld(cluster, nodes.addresses().getFirst());
     List<Integer> members =
         Stream.concat(cluster.members().stream(), withheld.stream())
             .map(ClusterDescription.Member::node)
@@ -132,6 +129,21 @@ public final class TransferCommand extends ClusterCommand {
           Reachable.CANNOT_CONNECT,
           address + " stopped answering: " + failed.getMessage() + ".",
           "Try again.");
+    }
+  }
+
+  private List<ClusterDescription.Member> withheld(ClusterDescription cluster, String address) {
+    try {
+      return AdminClient.of(address, Duration.ofSeconds(timeoutSeconds))
+          .call(node -> WithheldServers.of(cluster, node));
+    } catch (IOException failed) {
+      if (to == null ? cluster.members().size() > 1 : cluster.addressOf(to) != null) {
+        return List.of(); // the description has a target
+      }
+      throw new UserMistake(
+          Reachable.CANNOT_CONNECT,
+          address + " did not list the cluster's servers: " + failed.getMessage() + ".",
+          "Try again, or give another server.");
     }
   }
 

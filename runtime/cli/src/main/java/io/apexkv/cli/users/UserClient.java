@@ -45,11 +45,11 @@ public final class UserClient {
     }
   }
 
+  /** The servers that must confirm a change. Withheld servers are never contacted. */
+  private record Servers(
+      List<ClusterDescription.Member> described, List<ClusterDescription.Member> withheld) {}
+
   private final List<ClusterDescription.Member> members;
-
-  /** Never contacted, so they confirm no change. */
-  private final List<ClusterDescription.Member> withheld;
-
   private final ClusterClient cluster;
 
   /**
@@ -60,7 +60,6 @@ public final class UserClient {
     ClusterDescription description = describe();
     cluster.useMembers(description);
     members = description.members();
-    withheld = WithheldServers.of(description, AdminClient.of(cluster.address(), READ_TIMEOUT));
   }
 
   private ClusterDescription describe() {
@@ -68,6 +67,19 @@ public final class UserClient {
     while (true) {
       try (cluster) {
         return cluster.describe();
+      } catch (IOException failed) {
+        retries.accept(failed.getMessage());
+      }
+    }
+  }
+
+  private Servers listServers() {
+    var retries = cluster.retries(CHANGE_TIMEOUT, timedOut("change"), TIMEOUT_REMEDY);
+    while (true) {
+      try (cluster) {
+        ClusterDescription description = cluster.describe();
+        return new Servers(
+            description.members(), WithheldServers.of(description, cluster.connection()));
       } catch (IOException failed) {
         retries.accept(failed.getMessage());
       }
@@ -138,6 +150,7 @@ public final class UserClient {
   public List<ClusterDescription.Member> change(UnaryOperator<UserTable> change) {
     var retries = cluster.retries(CHANGE_TIMEOUT, timedOut("change"), TIMEOUT_REMEDY);
     Set<UserTable> sent = new HashSet<>();
+    Servers servers = null;
     while (true) {
       UserReport last;
       try {
@@ -147,14 +160,17 @@ public final class UserClient {
             ? failed
             : lockedOut("may be");
       }
+      if (servers == null) {
+        servers = listServers(); // before the change, which may revoke the caller's permissions
+      }
       UserTable next = sent.contains(last.table()) ? last.table() : change.apply(last.table());
       if (next.equals(last.table())) {
-        return lagging(last.version());
+        return lagging(servers, last.version());
       }
       sent.add(next);
       String error = send(UserCodec.encodeChange(last.version(), next));
       if (error.isEmpty()) {
-        return lagging(last.version() + 1);
+        return lagging(servers, last.version() + 1);
       }
       retries.accept(error);
     }
@@ -178,9 +194,9 @@ public final class UserClient {
   }
 
   /** A node rejects the caller if the change revoked its permissions, but also if the node lags. */
-  private List<ClusterDescription.Member> lagging(long version) {
+  private List<ClusterDescription.Member> lagging(Servers servers, long version) {
     Deadline deadline = Deadline.after(CONFIRM_TIMEOUT);
-    List<ClusterDescription.Member> lagging = members;
+    List<ClusterDescription.Member> lagging = servers.described();
     while (true) {
       List<ClusterDescription.Member> asked = lagging;
       List<NodeResponse> answers = AdminClient.fanOut(asked, member -> ask(member.address()));
@@ -190,13 +206,13 @@ public final class UserClient {
               .mapToObj(asked::get)
               .toList();
       boolean isOver = deadline.hasPassed();
-      if (lagging.size() == members.size()
+      if (lagging.size() == servers.described().size()
           && answers.stream().anyMatch(NodeResponse::isRefusal)
           && (isOver || answers.stream().allMatch(response -> response.report() == null))) {
         throw lockedOut("is");
       }
       if (lagging.isEmpty() || isOver) {
-        return Stream.concat(lagging.stream(), withheld.stream()).toList();
+        return Stream.concat(lagging.stream(), servers.withheld().stream()).toList();
       }
       LockSupport.parkNanos(ClusterClient.RETRY_PAUSE.toNanos());
     }
