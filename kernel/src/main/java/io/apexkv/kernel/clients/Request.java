@@ -39,6 +39,9 @@ public final class Request {
   /** Of a GET: whether an old value is enough, so that it ignores intents. */
   public boolean allowsStale;
 
+  /** Whether it is a cross-partition transaction. Only its steps wait for locked keys. */
+  public boolean isCoordinated;
+
   /** Bytes that the request counts for in the bounds of what is pending. */
   public int bytes;
 
@@ -104,6 +107,7 @@ public final class Request {
     target.command = command;
     target.wantsLength = wantsLength;
     target.allowsStale = allowsStale;
+    target.isCoordinated = isCoordinated;
     target.bytes = bytes;
     target.startedNanos = startedNanos;
     target.arrival = arrival;

@@ -233,6 +233,7 @@ public final class KeyRequests implements CommandHandler {
 
   /** A cross-partition transaction without a session. */
   private void coordinate(Request request, Clauses clauses, int offset, int length) {
+    request.isCoordinated = true;
     request.keyHash = Placement.hash(clauses.buffer(), clauses.keyOffset(0), clauses.keyLength(0));
     if (isLockFree(clauses)) {
       readAcross(request, clauses, offset, length);
@@ -262,6 +263,7 @@ public final class KeyRequests implements CommandHandler {
     }
     int code = frame.get(payload + COMMAND_HEAD) & 0xFF;
     long groupNumber = groupOf(request, code, frame);
+    request.isCoordinated = code == ClientCommand.TXN && spansPartitions;
     if (frame.getLong(payload) != groupNumber) {
       answers.error(request, "WRONG_GROUP: the key is in group " + groupNumber);
       return;

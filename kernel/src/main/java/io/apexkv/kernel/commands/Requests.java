@@ -152,6 +152,7 @@ public final class Requests implements PeerReceiver, Retry {
     request.answerNumber = answerNumber;
     request.term = term;
     request.stream = 0;
+    request.isCoordinated = false;
     request.sequence = ClientFrame.sequence(frame, offset);
     request.command = ClientFrame.command(frame, offset);
     request.bytes = length;

@@ -133,7 +133,7 @@ public final class HeldRequests {
 
   /** Whether a request must wait for a key that a cross-partition transaction locks. */
   boolean meetsLock(Request request, GroupService group, ByteBuffer frame, int offset, int length) {
-    if (releasing || (group.locks().isEmpty() && !isStep(request))) {
+    if (releasing || request.isCoordinated || (group.locks().isEmpty() && !isStep(request))) {
       return false;
     }
     KeySet keys = KeySet.ofFrame(frame, offset, length);
@@ -322,7 +322,10 @@ public final class HeldRequests {
   private KeySet keysOf(ForwardedRequest held) {
     if (held.keys == null) {
       kept.copy(held.frame, scratch, 0);
-      held.keys = KeySet.ofFrame(scratch, 0, kept.length(held.frame));
+      held.keys =
+          held.request.isCoordinated
+              ? KeySet.NONE
+              : KeySet.ofFrame(scratch, 0, kept.length(held.frame));
     }
     return held.keys;
   }

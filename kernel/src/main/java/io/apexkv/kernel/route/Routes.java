@@ -131,7 +131,7 @@ public final class Routes {
       int offset,
       int length) {
     if ((needsRoom && held.mustWait(group, length))
-        || (needsRoom && held.meetsHold(group, frame, offset, length))
+        || (needsRoom && !request.isCoordinated && held.meetsHold(group, frame, offset, length))
         || held.meetsLock(request, group, frame, offset, length)) {
       held.add(request, group.number(), !needsRoom, frame, offset, length);
       return null;

@@ -17,7 +17,7 @@ import java.util.List;
  */
 public record KeySet(List<ByteBuffer> keys, @Nullable KeySpan span) {
 
-  private static final KeySet NONE = new KeySet(List.of(), null);
+  public static final KeySet NONE = new KeySet(List.of(), null);
   private static final KeySet ALL = new KeySet(List.of(), KeySpan.ALL);
 
   public static KeySet ofKey(ByteBuffer buffer, int offset, int length) {

@@ -1,13 +1,16 @@
 package io.apexkv.kernel.txn;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.route.HeldRequests;
+import io.apexkv.kernel.txn.KeyQueues.Ticket;
 import io.apexkv.kernel.wire.TxnDecision;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 
 /** A cross-partition transaction in the memory of its coordinator's leader. */
 final class PendingTxn {
@@ -17,6 +20,12 @@ final class PendingTxn {
     /** Called periodically, for retries and timeouts. */
     void tick();
   }
+
+  /** How long a transaction continues after its request has timed out. */
+  private static final long RETRY_GRACE_NANOS = 1_000_000_000;
+
+  /** Up to this many participants, preparing one by one costs less than another abort. */
+  private static final int NARROW = 4;
 
   final long group;
   final TxnDecision.Command command;
@@ -37,6 +46,18 @@ final class PendingTxn {
   boolean mayCommit;
 
   long reservedBytes;
+
+  /** The participants at which PREPARE queues for locked keys. */
+  final BitSet contended = new BitSet();
+
+  /**
+   * Unanswered PREPAREs and RELEASEs. The next attempt awaits them, or it would meet its own
+   * intents.
+   */
+  int openSteps;
+
+  @Nullable Ticket ticket;
+  private long keptUntilNanos = Long.MIN_VALUE;
 
   PendingTxn(GroupService coordinator, TxnDecision.Command command) {
     this.command = command;
@@ -61,6 +82,38 @@ final class PendingTxn {
     Request first = waiters.peekFirst();
     return first != null
         && nowNanos - first.startedNanos >= HeldRequests.timeoutNanos(service, first);
+  }
+
+  /** A request has timed out. Returns whether the transaction continues, for a retry to join it. */
+  boolean awaitRetry(long nowNanos) {
+    boolean continues = command.hasSession() && ticket != null;
+    keptUntilNanos = continues ? nowNanos + RETRY_GRACE_NANOS : Long.MIN_VALUE;
+    return continues;
+  }
+
+  boolean isAbandoned(long nowNanos) {
+    return !isLedHere() || (waiters.isEmpty() && nowNanos >= keptUntilNanos);
+  }
+
+  /** Without a session, half of the request's time must be left for the protocol. */
+  long maxQueueNanos() {
+    return command.hasSession()
+        ? service.gate().timeoutNanos()
+        : HeldRequests.timeoutNanos(service, waiters.getFirst()) / 2;
+  }
+
+  /** Queues at all participants from now on, if they are few or over a third are contended. */
+  void expectConflicts(TxnPlan plan) {
+    if (plan.groups.length <= NARROW || 3 * contended.cardinality() > plan.groups.length) {
+      contended.set(0, plan.groups.length);
+    }
+  }
+
+  void leaveQueues() {
+    if (ticket != null) {
+      ticket.leave();
+      ticket = null;
+    }
   }
 
   ByteBuffer frame(int step, long target, ByteBuffer body) {

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.txn;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.txn.StepCalls.Reply;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ErrorCause;
@@ -9,13 +10,14 @@ import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.kernel.wire.TxnDecision;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * One attempt to lock a transaction's keys, and to store its decision.
  *
- * <p>The first attempt prepares all participants in parallel, and fails on a locked key. Later
- * attempts prepare them in ascending order, and queue for locked keys. So there is no deadlock, and
- * no transaction starves.
+ * <p>Participants are prepared in ascending batches. A batch ends at the next participant where the
+ * transaction has had a conflict. Only that PREPARE queues for locked keys; the others fail. So
+ * there is no deadlock, and each conflict removes one cause of aborts.
  */
 final class PreparePhase implements PendingTxn.Phase {
 
@@ -23,65 +25,81 @@ final class PreparePhase implements PendingTxn.Phase {
   private final StepCalls calls;
   private final PendingTxn txn;
   private final TxnPlan plan;
-  private final boolean isOrdered;
   private final long id;
   private final ByteBuffer[] votes;
 
-  private boolean hasStarted;
   private boolean isAborted;
   private int voteCount;
+  private int sentCount;
+
+  /** Only after a new conflict. Other failures would repeat, so they wait for a tick. */
+  private boolean retriesAtOnce;
 
   /** Whether DECIDE was sent, and is not known to have failed. */
   private boolean mayBeDecided;
 
-  PreparePhase(TxnCoordinator coordinator, PendingTxn txn, TxnPlan plan, boolean isOrdered) {
+  PreparePhase(TxnCoordinator coordinator, PendingTxn txn, TxnPlan plan) {
     this.coordinator = coordinator;
     this.txn = txn;
     this.plan = plan;
-    this.isOrdered = isOrdered;
     calls = coordinator.calls;
-    id = coordinator.beginAttempt(txn);
+    id = txn.id;
     votes = new ByteBuffer[plan.groups.length];
   }
 
   @Override
   public void tick() {
-    if (txn.mayCommit) {
-      return;
-    }
-    if (!txn.isLedHere() || txn.waiters.isEmpty()) {
+    if (!txn.mayCommit && txn.isAbandoned(coordinator.nowNanos())) {
       fail(TxnCoordinator.NOT_RUN);
-    } else if (!hasStarted && !txn.isPaused() && reachesAll()) {
-      hasStarted = true;
-      for (int i = 0; i < (isOrdered ? 1 : votes.length); i++) {
-        prepare(i);
-      }
     }
   }
 
-  private boolean reachesAll() {
-    for (long group : plan.groups) {
-      if (!calls.reaches(group)) {
-        return false;
-      }
+  void prepareNextBatch() {
+    Check.that(sentCount == voteCount, "queued locks are taken in ascending order");
+    int contended = txn.contended.nextSetBit(sentCount);
+    int end = contended < 0 ? votes.length : contended + 1;
+    while (sentCount < end) {
+      prepare(sentCount++);
     }
-    return true;
   }
 
   private void prepare(int participant) {
-    Check.that(!isOrdered || participant == voteCount, "queued locks are taken in ascending order");
     ByteBuffer frame =
         txn.frame(TxnStep.PREPARE, plan.groups[participant], plan.parts[participant]);
-    if (voteCount > 0) {
+    boolean queues = txn.contended.get(participant);
+    if (voteCount > 0 || (queues && participant > 0)) {
       TxnStep.markHasLocks(frame);
     }
-    calls.send(isOrdered ? TxnStep.waiting(frame) : frame, reply -> voted(participant, reply));
+    send(queues ? TxnStep.waiting(frame) : frame, reply -> voted(participant, reply));
+  }
+
+  private void release(int participant) {
+    send(
+        TxnStep.frame(TxnStep.RELEASE, plan.groups[participant], txn.group, id, KeySpan.OPEN),
+        _ -> {});
+  }
+
+  private void send(ByteBuffer frame, Consumer<Reply> callback) {
+    txn.openSteps++;
+    calls.send(
+        frame,
+        reply -> {
+          callback.accept(reply);
+          if (--txn.openSteps == 0 && retriesAtOnce) {
+            txn.phase.tick();
+          }
+        });
   }
 
   private void voted(int participant, Reply reply) {
     boolean isVote = reply.code() == ClientAnswer.RESULTS;
     if (reply.isInDoubt() || (isVote && isAborted)) {
-      calls.release(plan.groups[participant], txn.group, id);
+      release(participant);
+    }
+    if (ErrorCause.TXN_CONFLICT.matches(reply.error()) && !txn.contended.get(participant)) {
+      txn.contended.set(participant);
+      txn.expectConflicts(plan);
+      retriesAtOnce = true;
     }
     if (isAborted) {
       return;
@@ -94,8 +112,8 @@ final class PreparePhase implements PendingTxn.Phase {
     votes[participant] = reply.payload();
     if (++voteCount == votes.length) {
       decide();
-    } else if (isOrdered) {
-      prepare(participant + 1);
+    } else if (voteCount == sentCount) {
+      prepareNextBatch();
     }
   }
 
@@ -109,6 +127,7 @@ final class PreparePhase implements PendingTxn.Phase {
       fail(rejection);
       return;
     }
+    txn.leaveQueues();
     txn.mayCommit = true;
     mayBeDecided = true;
     calls.send(
@@ -138,10 +157,7 @@ final class PreparePhase implements PendingTxn.Phase {
       return;
     }
     abort();
-    txn.phase = new PreparePhase(coordinator, txn, plan, /* isOrdered= */ true);
-    if (isConflict && !isOrdered) {
-      txn.phase.tick();
-    }
+    txn.phase = new QueuePhase(coordinator, txn, plan);
   }
 
   /** A client must not get these errors, because it would take them to be about this node. */
@@ -163,7 +179,7 @@ final class PreparePhase implements PendingTxn.Phase {
     isAborted = true;
     for (int i = 0; i < votes.length; i++) {
       if (votes[i] != null) {
-        calls.release(plan.groups[i], txn.group, id);
+        release(i);
       }
     }
   }

@@ -93,6 +93,11 @@ public final class StepCalls {
     send(TxnStep.frame(TxnStep.RELEASE, group, coordinator, id, KeySpan.OPEN), _ -> {});
   }
 
+  /** Runs an action during a later {@link #flush}. */
+  void defer(Runnable action) {
+    deferred.addLast(_ -> action.run());
+  }
+
   private Request localRequest(long number, long term, ByteBuffer frame) {
     Request request = new Request();
     request.origin = -link.node();

@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The cross-partition transactions that this node coordinates: their clients, timeouts and memory.
- * {@link PreparePhase} and {@link CommitPhase} have the protocol.
+ * {@link QueuePhase}, {@link PreparePhase} and {@link CommitPhase} have the protocol.
  */
 public final class TxnCoordinator {
 
@@ -41,6 +41,7 @@ public final class TxnCoordinator {
   private static final int PARTICIPANT_BYTES = 512;
 
   final StepCalls calls;
+  final KeyQueues queues = new KeyQueues();
 
   // Counters for the TxnReport.
   long committed;
@@ -96,7 +97,7 @@ public final class TxnCoordinator {
       return;
     }
     addWaiter(txn, request);
-    txn.phase = new PreparePhase(this, txn, plan, /* isOrdered= */ false);
+    txn.phase = new QueuePhase(this, txn, plan);
     txn.phase.tick();
   }
 
@@ -118,12 +119,11 @@ public final class TxnCoordinator {
     return txn != null && txn.isLedHere();
   }
 
-  /** Ends a transaction's current attempt, and returns the id of its next one. */
-  long beginAttempt(PendingTxn txn) {
+  /** Ends a transaction's current attempt, and gives it the id of the next one. */
+  void beginAttempt(PendingTxn txn) {
     Check.that(!txn.mayCommit, "no attempt follows a DECIDE");
     remove(byAttempt, txn.id, txn);
     register(txn, Streams.draw(seed, PURPOSE_ID, life.bootId(), config.node(), ++attempts));
-    return txn.id;
   }
 
   private void register(PendingTxn txn, long id) {
@@ -184,12 +184,15 @@ public final class TxnCoordinator {
     }
     remove(byAttempt, txn.id, txn);
     remove(byCommand, txn.command.hash(), txn);
+    txn.phase = () -> {};
+    txn.leaveQueues();
     reservedBytes -= txn.reservedBytes;
     txn.reservedBytes = 0;
     Check.that(
         !byAttempt.isEmpty() || reservedBytes == 0,
         "only running transactions reserve memory",
         reservedBytes);
+    Check.that(!byAttempt.isEmpty() || queues.isEmpty(), "only running transactions queue");
     Check.that(byCommand.size() <= byAttempt.size(), "retries join only running transactions");
   }
 
@@ -210,7 +213,8 @@ public final class TxnCoordinator {
     for (int i = byAttempt.first(); i >= 0; i = byAttempt.next(i)) {
       PendingTxn txn = byAttempt.valueAt(i);
       while (txn.hasOverdueWaiter(clock.nowNanos())) {
-        boolean mayRun = txn.mayCommit || txn.waiters.size() > 1;
+        boolean mayRun =
+            txn.awaitRetry(clock.nowNanos()) || txn.mayCommit || txn.waiters.size() > 1;
         answers.error(removeWaiter(txn), mayRun ? IN_DOUBT : NOT_RUN);
       }
       txn.phase.tick();
@@ -221,6 +225,10 @@ public final class TxnCoordinator {
     return byAttempt.isEmpty() && calls.isIdle()
         ? Long.MAX_VALUE
         : Math.max(nextTickNanos, clock.nowNanos());
+  }
+
+  long nowNanos() {
+    return clock.nowNanos();
   }
 
   public long reservedBytes() {

@@ -45,13 +45,16 @@ final class MiniCluster {
     int copies(int sender, int receiver, ByteBuffer frame);
   }
 
-  private record Message(int sender, int receiver, ByteBuffer frame) {}
+  private record Message(int sender, int receiver, ByteBuffer frame, long dueNanos) {}
 
   /** By id, from 1. */
   MiniServer[] servers;
 
   Fate fate = (sender, receiver, frame) -> 1;
   long now = 1_000 * MILLI;
+
+  /** How long a frame travels, if that is more than one step. */
+  int delayMillis;
 
   /** What the wall clock shows beyond {@link #now}. */
   long wallAheadMillis;
@@ -292,7 +295,7 @@ final class MiniCluster {
 
   void carry(int sender, int receiver, ByteBuffer frame) {
     for (int i = fate.copies(sender, receiver, frame); i > 0; i--) {
-      messages.add(new Message(sender, receiver, frame));
+      messages.add(new Message(sender, receiver, frame, now + delayMillis * MILLI));
     }
   }
 
@@ -301,8 +304,8 @@ final class MiniCluster {
   /** One millisecond: everything under way arrives, then every kernel flushes. */
   void step() {
     now += MILLI;
-    List<Message> arriving = new ArrayList<>(messages);
-    messages.clear();
+    List<Message> arriving = messages.stream().filter(each -> each.dueNanos <= now).toList();
+    messages.removeIf(each -> each.dueNanos <= now);
     for (MiniServer server : servers) {
       if (server.isDead) {
         continue;
