@@ -24,7 +24,8 @@ public record RepairReport(
     boolean diskHangs,
     LsmStats tables,
     List<CorruptRange> ranges,
-    TxnReport transactions) {
+    TxnReport transactions,
+    List<BrokenLink> brokenLinks) {
 
   public static final int MAX_DAMAGES = 1024;
 
@@ -63,7 +64,11 @@ public record RepairReport(
     public static final long NEVER = -1;
   }
 
+  /** A peer that the node reaches only through the server {@code relay}. */
+  public record BrokenLink(int peer, int relay) {}
+
   public RepairReport {
+    brokenLinks = List.copyOf(brokenLinks);
     damages = List.copyOf(damages);
     laggingPeers = List.copyOf(laggingPeers);
     ranges = List.copyOf(ranges);
@@ -86,19 +91,53 @@ public record RepairReport(
         diskHangs,
         LsmStats.NONE,
         List.of(),
-        TxnReport.NONE);
+        TxnReport.NONE,
+        List.of());
   }
 
   /** Returns a copy with these LSM statistics. */
   public RepairReport with(LsmStats others) {
     return new RepairReport(
-        found, repaired, damages, scrubs, laggingPeers, diskHangs, others, ranges, transactions);
+        found,
+        repaired,
+        damages,
+        scrubs,
+        laggingPeers,
+        diskHangs,
+        others,
+        ranges,
+        transactions,
+        brokenLinks);
   }
 
   /** Returns a copy with these transaction statistics. */
   public RepairReport with(TxnReport others) {
     return new RepairReport(
-        found, repaired, damages, scrubs, laggingPeers, diskHangs, tables, ranges, others);
+        found,
+        repaired,
+        damages,
+        scrubs,
+        laggingPeers,
+        diskHangs,
+        tables,
+        ranges,
+        others,
+        brokenLinks);
+  }
+
+  /** Returns a copy with these broken links. */
+  public RepairReport withBrokenLinks(List<BrokenLink> links) {
+    return new RepairReport(
+        found,
+        repaired,
+        damages,
+        scrubs,
+        laggingPeers,
+        diskHangs,
+        tables,
+        ranges,
+        transactions,
+        links);
   }
 
   /** Returns a copy with as many of these ranges as fit. */
@@ -116,7 +155,8 @@ public record RepairReport(
         diskHangs,
         tables,
         all.subList(0, count),
-        transactions);
+        transactions,
+        brokenLinks);
   }
 
   /** The number of unrepaired corruptions, including unlisted ones. */
@@ -135,7 +175,8 @@ public record RepairReport(
                 + laggingPeers.size() * Integer.BYTES
                 + damages.size() * DAMAGE_BYTES
                 + rangesBytes
-                + transactions.bytes());
+                + transactions.bytes()
+                + Integer.BYTES * (1 + 2 * brokenLinks.size()));
     out.putLong(found).putLong(repaired).putLong(scrubs.ended()).put(flag(scrubs.isRunning()));
     out.putLong(scrubs.readBytes()).putLong(scrubs.totalBytes()).putLong(scrubs.ageMillis());
     out.putInt(laggingPeers.size());
@@ -148,8 +189,14 @@ public record RepairReport(
     tables.encode(out.put(flag(diskHangs)));
     out.putInt(ranges.size());
     ranges.forEach(range -> range.encode(out));
-    transactions.encode(out);
-    return out.flip();
+    if (!transactions.equals(TxnReport.NONE) || !brokenLinks.isEmpty()) {
+      transactions.encode(out);
+    }
+    if (!brokenLinks.isEmpty()) {
+      out.putInt(brokenLinks.size());
+      brokenLinks.forEach(link -> out.putInt(link.peer()).putInt(link.relay()));
+    }
+    return out.flip().slice();
   }
 
   private static byte flag(boolean isSet) {
@@ -182,7 +229,8 @@ public record RepairReport(
           in.get() != 0,
           LsmStats.decode(in),
           ranges(in),
-          TxnReport.decode(in));
+          TxnReport.decode(in),
+          brokenLinks(in));
     } catch (BufferUnderflowException tooShort) {
       return null;
     }
@@ -209,5 +257,13 @@ public record RepairReport(
       }
     }
     return damages;
+  }
+
+  private static List<BrokenLink> brokenLinks(ByteBuffer in) {
+    List<BrokenLink> links = new ArrayList<>();
+    for (int left = in.remaining() >= Integer.BYTES ? in.getInt() : 0; left != 0; left--) {
+      links.add(new BrokenLink(in.getInt(), in.getInt()));
+    }
+    return links;
   }
 }

@@ -145,5 +145,7 @@ public enum Trace {
   /** Keys have left memory: bytes of the new tables, runs of the group. */
   SPILLED,
   /** A merge of runs has ended: runs of the group, bytes of their tables. */
-  MERGED
+  MERGED,
+  /** A peer is reached through a third server: peer, that server; 0 when the tunnel ends. */
+  PEER_RELAYED
 }

@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A node's statistics of cross-partition transactions, at the end of its {@link RepairReport}.
- * Counts are since process start.
+ * A node's statistics of cross-partition transactions, in its {@link RepairReport}. Counts are
+ * since process start.
  *
  * @param committed transactions that this node coordinated, and that ran a branch
- * @param conflicts attempts that this node aborted because of a locked key
+ * @param conflicts attempts that this node aborted or queued because another transaction had a key
  * @param blocked of the partitions that this node leads
  */
 public record TxnReport(long committed, long conflicts, List<Blocked> blocked) {
 
-  /** The report of an older release, or of a node without such transactions. It takes no bytes. */
+  /** The report of an older release, or of a node without such transactions. */
   public static final TxnReport NONE = new TxnReport(0, 0, List.of());
 
   private static final int FIXED_BYTES = 2 * Long.BYTES + Integer.BYTES;
@@ -30,7 +30,7 @@ public record TxnReport(long committed, long conflicts, List<Blocked> blocked) {
       long group, long coordinator, long keys, long ageMillis, List<ByteBuffer> sample) {}
 
   int bytes() {
-    int bytes = equals(NONE) ? 0 : FIXED_BYTES;
+    int bytes = FIXED_BYTES;
     for (Blocked row : blocked) {
       bytes += BLOCKED_BYTES;
       for (ByteBuffer key : row.sample) {
@@ -41,9 +41,6 @@ public record TxnReport(long committed, long conflicts, List<Blocked> blocked) {
   }
 
   void encode(ByteBuffer out) {
-    if (equals(NONE)) {
-      return;
-    }
     out.putLong(committed).putLong(conflicts).putInt(blocked.size());
     for (Blocked row : blocked) {
       out.putLong(row.group).putLong(row.coordinator).putLong(row.keys).putLong(row.ageMillis);

@@ -62,7 +62,8 @@ public final class ForwardLink {
 
   /** Whether a frame of so many bytes would be sent now, either way. */
   public boolean hasRoom(int peer, int length) {
-    return outbox.roomBesideRaft(peer) >= Forward.FIXED_BYTES + length;
+    return outbox.roomBesideRaft(peer) >= Forward.FIXED_BYTES + length
+        && !outbox.holdsForwards(peer);
   }
 
   /**

@@ -85,11 +85,13 @@ final class HeardPeer {
     return loss;
   }
 
-  /** A connection came up. */
-  void connected(long newBootId) {
+  /** A connection came up. A tunnel and a direct connection to one boot can overtake each other. */
+  void connected(long newBootId, boolean wasRelayed) {
+    if (!wasRelayed || newBootId != bootId) {
+      leastPosition = heardPosition;
+      earlierBootId = heardBootId;
+    }
     bootId = newBootId;
-    leastPosition = heardPosition;
-    earlierBootId = heardBootId;
     loss = "";
     toldPosition = -1;
     isIgnored = false;

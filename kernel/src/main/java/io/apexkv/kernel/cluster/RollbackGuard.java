@@ -88,7 +88,7 @@ public final class RollbackGuard implements PeerGate {
   }
 
   /** A connection to a peer came up. */
-  public void peerUp(int peer, long bootId) {
+  public void peerUp(int peer, long bootId, boolean wasRelayed) {
     if (find(peer) == null) {
       List<HeardPeer> known = new ArrayList<>(List.of(voters));
       boolean isFull = known.size() >= config.members().size() + ClusterMap.MAX_PEERS;
@@ -101,7 +101,7 @@ public final class RollbackGuard implements PeerGate {
       known.add(new HeardPeer(new Superblock.Voter(peer, 0, 0, true, false)));
       voters = known.toArray(new HeardPeer[0]);
     }
-    voter(peer).connected(bootId);
+    voter(peer).connected(bootId, wasRelayed);
   }
 
   /** A peer that has just connected has told its last boots. */

@@ -6,6 +6,7 @@ import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.DiskRoom;
 import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.txn.TxnReporter;
@@ -26,6 +27,7 @@ public final class RepairRequests implements CommandHandler {
   private final Answers answers;
   private final RepairTracker repairs;
   private final LaggingPeers lags;
+  private final Outbox outbox;
   private final DiskRoom disk;
   private final Supplier<LsmStats> tables;
   private final Supplier<List<CorruptRange>> ranges;
@@ -36,6 +38,7 @@ public final class RepairRequests implements CommandHandler {
       Lifecycle life,
       Answers answers,
       LaggingPeers lags,
+      Outbox outbox,
       DiskRoom disk,
       RepairTracker repairs,
       Supplier<LsmStats> tables,
@@ -51,6 +54,7 @@ public final class RepairRequests implements CommandHandler {
     this.answers = answers;
     this.repairs = repairs;
     this.lags = lags;
+    this.outbox = outbox;
   }
 
   @Override
@@ -71,6 +75,7 @@ public final class RepairRequests implements CommandHandler {
               .with(tables.get())
               .with(transactions.reportFor(request))
               .withRanges(ranges.get())
+              .withBrokenLinks(outbox.brokenLinks())
               .encode();
       answers.whole(request, ClientAnswer.REPAIRS, report);
     }

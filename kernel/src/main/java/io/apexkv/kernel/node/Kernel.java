@@ -26,7 +26,6 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceReport;
-import io.apexkv.kernel.peer.PeerRouter;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
@@ -46,7 +45,6 @@ import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.FeatureGate;
-import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +103,7 @@ public final class Kernel implements Inputs {
   private final LogParking parking;
   private final Relocation relocation;
   private final ClockOffsetSaver clocks;
-  private final PeerRouter router;
+  private final PeerEvents peers;
   private final LogEndCheckpoint logEnd = new LogEndCheckpoint();
 
   private @Nullable HaltReason haltReason;
@@ -153,20 +151,7 @@ public final class Kernel implements Inputs {
             repair.stateRepair,
             repairs,
             storage.diskSpace);
-    router =
-        new PeerRouter(
-            config,
-            groups,
-            frontend.requests,
-            replicas.keyspaces,
-            raft.transfers,
-            repair.stateRepair,
-            repair.ranges,
-            repair.scrubs.digests(),
-            cluster.refusals,
-            cluster.keeper,
-            cluster.levels,
-            cluster.rollbackGuard);
+    peers = new PeerEvents(node, storage, raft, clients, replicas, repair, cluster, frontend);
     for (int group = 1; group <= config.groups(); group++) {
       replicas.maker.group(group);
     }
@@ -204,13 +189,7 @@ public final class Kernel implements Inputs {
 
   @Override
   public void peerUp(long nowNanos, int peer, long bootId) {
-    cluster.rollbackGuard.peerUp(peer, bootId);
-    raft.outbox.peerUp(peer);
-    config.memory().extend(pools.connect(raft.outbox.connected().size()));
-    storage.slabs.growTo(pools.valueChunks(), pools.reservedBytes());
-    groups.peerUp(peer, bootId);
-    clients.link.peerUp(peer, BootId.counter(bootId));
-    cluster.gossip.peerUp(peer);
+    peers.links.peerUp(peer, bootId);
   }
 
   @Override
@@ -225,13 +204,7 @@ public final class Kernel implements Inputs {
 
   @Override
   public void peerDown(long nowNanos, int peer) {
-    cluster.rollbackGuard.peerDown();
-    cluster.levels.peerDown(peer);
-    raft.outbox.peerDown(peer);
-    groups.peerDown(nowNanos, peer);
-    clients.peerDown(peer);
-    frontend.steps.peerDown(peer);
-    replicas.keyspaces.peerDown(peer);
+    peers.links.peerDown(peer);
   }
 
   @Override
@@ -242,11 +215,7 @@ public final class Kernel implements Inputs {
   @Override
   public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     if (life.isRecovered()) {
-      cluster.gossip.heard(nowNanos, peer);
-      FrameError error = router.accept(nowNanos, peer, buffer, offset, length);
-      if (error != null) {
-        traces.add(Trace.FRAME_DROPPED, 0, peer, error.code());
-      }
+      peers.links.message(peer, buffer, offset, length);
     }
   }
 
@@ -333,6 +302,7 @@ public final class Kernel implements Inputs {
   private void act(long nowNanos) {
     time.beginFlush();
     if (!cluster.ending.hasBegun()) {
+      peers.flush(nowNanos);
       cluster.rollbackGuard.flush(nowNanos);
       logEnd.flush(nowNanos, wal.notes());
     }
@@ -428,6 +398,7 @@ public final class Kernel implements Inputs {
       deadline = Math.min(deadline, repair.nextDeadlineNanos());
       deadline = Math.min(deadline, cluster.membership.nextDeadlineNanos());
       deadline = Math.min(deadline, logEnd.nextDeadlineNanos());
+      deadline = Math.min(deadline, peers.links.nextDeadlineNanos());
     }
     return Math.min(deadline, engines.nextDeadlineNanos());
   }

@@ -152,6 +152,7 @@ final class RequestSubsystem {
                 life,
                 answers,
                 raft.lags,
+                raft.outbox,
                 storage.diskWatch,
                 node.repairs(),
                 lsm::report,

@@ -5,12 +5,14 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.Refusal;
+import io.apexkv.kernel.wire.RelayHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,6 +43,9 @@ public final class Outbox {
   /** Room that large frames leave to heartbeats, votes and answers. */
   public static final int SMALL_MESSAGES_BYTES = 2048;
 
+  private static final int ENVELOPE_BYTES = PeerFrame.HEADER_BYTES + RelayHeader.BYTES;
+
+  private final int node;
   private final ClusterId cluster;
   private final Memory memory;
   private final int appendBytes;
@@ -55,6 +60,12 @@ public final class Outbox {
 
     boolean isUp;
     long creditBytes;
+
+    /** Whether the host's connection leads to a boot that has ended. */
+    boolean isStale;
+
+    boolean wasUsed;
+    @Nullable Tunnel tunnel;
 
     /** Filled from 0 to {@code used}, never beyond the credit. */
     @Nullable ByteBuffer chunk;
@@ -83,10 +94,14 @@ public final class Outbox {
   /** The slot of the frame between begin and end, or null. */
   private @Nullable Slot open;
 
+  /** The tunnel of that frame, or null. */
+  private @Nullable Tunnel openTunnel;
+
   private long logPosition;
 
   /** An outbox to every member but the node itself; memory is taken with the first frame. */
   public Outbox(Config config) {
+    node = config.node();
     cluster = config.cluster();
     appendBytes = config.limits().appendBytes();
     memory = config.memory();
@@ -115,14 +130,14 @@ public final class Outbox {
   public List<Integer> connected() {
     List<Integer> connected = new ArrayList<>();
     for (Slot slot : slots) {
-      if (slot.isUp) {
+      if (isUp(slot.peer)) {
         connected.add(slot.peer);
       }
     }
     return connected;
   }
 
-  /** Whether the peer has been connected since this node started. */
+  /** Whether the peer has been connected directly since this node started. */
   public boolean wasEverUp(int peer) {
     return everConnected.contains(peer);
   }
@@ -132,11 +147,61 @@ public final class Outbox {
     if (!wasEverUp(peer)) {
       everConnected.add(peer);
     }
+    reset(addSlot(peer), true);
+  }
+
+  private Slot addSlot(int peer) {
     if (slotOf(peer) == unknown) {
       slots.add(new Slot(peer, false));
       list();
     }
-    reset(slotOf(peer), true);
+    return slotOf(peer);
+  }
+
+  /** Frames to the peer take this tunnel from now on; with null, the direct link. */
+  void route(int peer, @Nullable Tunnel tunnel) {
+    Slot slot = addSlot(peer);
+    slot.tunnel = tunnel;
+    removeIfUnused(slot);
+  }
+
+  /**
+   * The host's current connection carries only probes from now on, so that the host sees it fail.
+   */
+  void markStale(int peer) {
+    addSlot(peer).isStale = true;
+  }
+
+  /** Whether a frame other than RELAY was due to the peer since the last call. */
+  boolean takeWasUsed(int peer) {
+    Slot slot = slotOf(peer);
+    boolean wasUsed = slot.wasUsed;
+    slot.wasUsed = false;
+    return wasUsed;
+  }
+
+  /** The peers that are connected by a tunnel, ascending. */
+  public List<RepairReport.BrokenLink> brokenLinks() {
+    List<RepairReport.BrokenLink> broken = new ArrayList<>();
+    for (Slot slot : slots) {
+      if (slot.tunnel != null) {
+        broken.add(new RepairReport.BrokenLink(slot.peer, slot.tunnel.relay));
+      }
+    }
+    return broken;
+  }
+
+  /** The peers that are connected without a tunnel, ascending. */
+  public List<Integer> connectedDirectly() {
+    List<Integer> direct = connected();
+    direct.removeIf(peer -> slotOf(peer).tunnel != null);
+    return direct;
+  }
+
+  /** Whether forwarded requests and answers must wait, or they could overtake those in a tunnel. */
+  public boolean holdsForwards(int peer) {
+    Tunnel tunnel = slotOf(peer).tunnel;
+    return tunnel != null && tunnel.isDraining;
   }
 
   /** The connection is gone; what was not emitted is void. */
@@ -148,7 +213,11 @@ public final class Outbox {
       memory.give(chunk);
       slot.chunk = null;
     }
-    if (!slot.isKept) {
+    removeIfUnused(slot);
+  }
+
+  private void removeIfUnused(Slot slot) {
+    if (!slot.isKept && !slot.isUp && slot.tunnel == null) {
       slots.remove(slot);
       list();
     }
@@ -166,12 +235,31 @@ public final class Outbox {
 
   /** Whether there is a connection to a peer. */
   public boolean isUp(int peer) {
-    return slotOf(peer).isUp;
+    return isDirect(peer) || slotOf(peer).tunnel != null;
+  }
+
+  /** Whether the host has a connection to the peer, which may be silent. */
+  boolean isDirect(int peer) {
+    Slot slot = slotOf(peer);
+    return slot.isUp && !slot.isStale;
+  }
+
+  /** The slot whose connection carries the frames of this one. */
+  private Slot carrierOf(Slot slot) {
+    Tunnel tunnel = slot.tunnel;
+    return tunnel != null && !tunnel.isDraining
+        ? slotOf(tunnel.relay)
+        : slot.isStale ? unknown : slot;
   }
 
   /** Bytes of body that one frame to this peer may have now; negative if not even a header fits. */
   public int room(int peer) {
     Slot slot = slotOf(peer);
+    Slot carrier = carrierOf(slot);
+    return room(carrier) - (carrier == slot ? 0 : ENVELOPE_BYTES);
+  }
+
+  private int room(Slot slot) {
     if (!slot.isUp) {
       return NO_ROOM;
     }
@@ -188,13 +276,13 @@ public final class Outbox {
 
   /** An append with so many bytes of entries found no room: others have to leave it some. */
   public void want(int peer, int bytes) {
-    Slot slot = slotOf(peer);
+    Slot slot = carrierOf(slotOf(peer));
     slot.wantedBytes = Math.max(slot.wantedBytes, bytes);
   }
 
   /** The most that an append to this peer {@linkplain #want wants}. */
   public int wantedBytes(int peer) {
-    return slotOf(peer).wantedBytes;
+    return carrierOf(slotOf(peer)).wantedBytes;
   }
 
   /** The {@link #room} that is left if Raft keeps enough for an append and for small messages. */
@@ -211,22 +299,48 @@ public final class Outbox {
   public int begin(
       int peer, int kind, long group, long sender, long receiver, long term, int bodyBytes) {
     Check.that(open == null, "one frame is written at a time");
-    if (bodyBytes > room(peer)) {
+    Slot slot = slotOf(peer);
+    Slot carrier = carrierOf(slot);
+    int envelopeBytes = carrier == slot ? 0 : ENVELOPE_BYTES;
+    slot.wasUsed = true;
+    if (bodyBytes > room(carrier) - envelopeBytes || !open(carrier)) {
       return NO_ROOM;
     }
-    Slot slot = slotOf(peer);
-    ByteBuffer chunk = slot.chunk;
-    if (chunk == null) {
-      chunk = memory.take();
-      if (chunk == null) {
-        return NO_ROOM;
-      }
-      slot.chunk = chunk;
+    openTunnel = carrier == slot ? null : slot.tunnel;
+    int at = carrier.used + envelopeBytes;
+    PeerFrame.putHeader(chunk(carrier), at, kind, cluster, group, sender, receiver, term);
+    PeerFrame.putLogPosition(chunk(carrier), at, logPosition);
+    return at + PeerFrame.HEADER_BYTES;
+  }
+
+  private boolean open(Slot slot) {
+    if (slot.chunk == null) {
+      slot.chunk = memory.take();
     }
-    open = slot;
-    PeerFrame.putHeader(chunk, slot.used, kind, cluster, group, sender, receiver, term);
-    PeerFrame.putLogPosition(chunk, slot.used, logPosition);
-    return slot.used + PeerFrame.HEADER_BYTES;
+    open = slot.chunk == null ? null : slot;
+    return open != null;
+  }
+
+  /**
+   * Writes RELAY to the host's connection with a peer, or drops it. Waiting appends go before a
+   * large one.
+   */
+  void relay(int peer, RelayHeader header, ByteBuffer payload) {
+    Check.that(open == null, "RELAY does not interrupt another frame");
+    Slot slot = slotOf(peer);
+    int bodyBytes = RelayHeader.BYTES + payload.capacity();
+    int keptBytes = bodyBytes > SMALL_MESSAGES_BYTES ? slot.wantedBytes : 0;
+    if (bodyBytes + keptBytes <= room(slot) && open(slot)) {
+      putEnvelope(slot, header);
+      chunk(slot).put(slot.used + ENVELOPE_BYTES, payload, 0, payload.capacity());
+      end(bodyBytes);
+    }
+  }
+
+  private void putEnvelope(Slot slot, RelayHeader header) {
+    PeerFrame.putHeader(chunk(slot), slot.used, PeerFrame.RELAY, cluster, 0, node, slot.peer, 0);
+    PeerFrame.putLogPosition(chunk(slot), slot.used, logPosition);
+    header.put(chunk(slot), slot.used + PeerFrame.HEADER_BYTES);
   }
 
   /** The buffer of the frame that was begun. */
@@ -238,6 +352,14 @@ public final class Outbox {
   public void end(int bodyBytes) {
     Slot slot = begun();
     int length = PeerFrame.HEADER_BYTES + bodyBytes;
+    Tunnel tunnel = openTunnel;
+    if (tunnel != null) {
+      int inner = slot.used + ENVELOPE_BYTES;
+      PeerFrame.seal(chunk(slot), inner, length, crc);
+      putEnvelope(slot, tunnel.wrap(PeerFrame.kind(chunk(slot), inner)));
+      length += ENVELOPE_BYTES;
+      openTunnel = null;
+    }
     PeerFrame.seal(chunk(slot), slot.used, length, crc);
     slot.used += length;
     open = null;
@@ -271,6 +393,7 @@ public final class Outbox {
 
   private static void reset(Slot slot, boolean isUp) {
     slot.isUp = isUp;
+    slot.isStale = false;
     slot.creditBytes = 0;
     slot.used = 0;
   }

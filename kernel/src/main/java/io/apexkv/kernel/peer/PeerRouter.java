@@ -23,6 +23,7 @@ public final class PeerRouter {
   private final PeerReceiver refusals;
   private final PeerReceiver reports;
   private final PeerReceiver levels;
+  private final PeerReceiver relays;
   private final PeerGate gate;
   private final Crc crc = new Crc();
 
@@ -37,6 +38,7 @@ public final class PeerRouter {
    * @param refusals takes what a peer says that refuses this node
    * @param reports takes what leaders report to the map
    * @param levels takes POSITION, for the level of the peer's program
+   * @param relays takes RELAY
    * @param gate sees each intact frame first
    */
   public PeerRouter(
@@ -51,6 +53,7 @@ public final class PeerRouter {
       PeerReceiver refusals,
       PeerReceiver reports,
       PeerReceiver levels,
+      PeerReceiver relays,
       PeerGate gate) {
     cluster = config.cluster();
     node = config.node();
@@ -64,6 +67,7 @@ public final class PeerRouter {
     this.refusals = refusals;
     this.reports = reports;
     this.levels = levels;
+    this.relays = relays;
     this.gate = gate;
   }
 
@@ -114,6 +118,7 @@ public final class PeerRouter {
       case PeerFrame.REFUSED -> acceptForNode(refusals, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REPORT -> acceptForNode(reports, nowNanos, peer, buffer, offset, length);
       case PeerFrame.POSITION -> acceptForNode(levels, nowNanos, peer, buffer, offset, length);
+      case PeerFrame.RELAY -> acceptForNode(relays, nowNanos, peer, buffer, offset, length);
       default -> FrameError.KIND;
     };
   }

@@ -7,6 +7,7 @@
  *       for requests that another server forwards, or transfers of snapshots. A new kind of message
  *       begins here. A {@link io.apexkv.kernel.peer.PeerGate} may keep all frames of a server out.
  *   <li>{@link io.apexkv.kernel.peer.Outbox}: where all write their frames, and how these leave.
+ *   <li>{@link io.apexkv.kernel.peer.PeerLinks}: replaces a broken link with a tunnel.
  * </ul>
  *
  * <p>The frames' bytes are in {@link io.apexkv.kernel.wire}, the connections are the host's.

@@ -238,7 +238,7 @@ public final class MapService {
   public MapReport report(List<Opinion> opinions, int programLevel) {
     GroupService group = group();
     int leader = group == null ? 0 : group.raft().leaderNode();
-    return new MapReport(version, leader, outbox.connected(), map, opinions, programLevel);
+    return new MapReport(version, leader, outbox.connectedDirectly(), map, opinions, programLevel);
   }
 
   /** Group 0, once it has begun. */

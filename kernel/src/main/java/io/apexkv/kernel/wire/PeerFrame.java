@@ -26,6 +26,7 @@ public final class PeerFrame {
   public static final int REFUSED = 2;
   public static final int POSITION = 3;
   public static final int PROOF = 4;
+  public static final int RELAY = 5;
   public static final int PRE_VOTE = 10;
   public static final int PRE_VOTE_ANSWER = 11;
   public static final int VOTE = 12;

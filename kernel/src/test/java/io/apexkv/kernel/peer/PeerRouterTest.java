@@ -34,6 +34,7 @@ class PeerRouterTest {
           receiver("refusals"),
           receiver("reports"),
           receiver("levels"),
+          receiver("relays"),
           (peer, position) -> true);
   private final ByteBuffer buffer = ByteBuffer.allocate(128);
 

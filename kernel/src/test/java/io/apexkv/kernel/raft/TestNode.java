@@ -163,6 +163,7 @@ final class TestNode implements RaftListener {
             nobody,
             nobody,
             nobody,
+            nobody,
             (peer, position) -> true);
     for (int group = 1; group <= groups; group++) {
       this.groups.create(nowNanos, group);

@@ -92,6 +92,7 @@ final class RaftTrio {
               nobody,
               nobody,
               nobody,
+              nobody,
               (peer, position) -> true);
       groups.create(now, 1);
       groups.recovered(now, 0);

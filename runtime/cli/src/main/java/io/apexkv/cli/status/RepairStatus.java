@@ -58,7 +58,10 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     return new RepairStatus(new ClusterStatus(addresses, ClusterView.PATIENCE).repairs());
   }
 
-  /** Whether no node has unrepaired corruption, a stalled disk, or a lagging follower. */
+  /**
+   * Whether no node has unrepaired corruption, a stalled disk, a broken link, or a lagging
+   * follower.
+   */
   public boolean isHealthy() {
     return reports.values().stream()
         .allMatch(
@@ -66,6 +69,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
                 report.open() == 0
                     && report.ranges().isEmpty()
                     && report.laggingPeers().isEmpty()
+                    && report.brokenLinks().isEmpty()
                     && !report.diskHangs());
   }
 
@@ -133,8 +137,28 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
                     .formatted(noun, peer, subject));
           }
         });
+    problems.addAll(linkProblems(noun));
     problems.addAll(rangeProblems(noun));
     return problems;
+  }
+
+  /** Both ends report a link, but it is named once. */
+  private List<String> linkProblems(String noun) {
+    TreeSet<String> lines = new TreeSet<>();
+    reports.forEach(
+        (node, report) -> {
+          for (RepairReport.BrokenLink link : report.brokenLinks()) {
+            lines.add(
+                "the link between %ss %d and %d is broken, so %s %d relays: check their network and logs"
+                    .formatted(
+                        noun,
+                        Math.min(node, link.peer()),
+                        Math.max(node, link.peer()),
+                        noun,
+                        link.relay()));
+          }
+        });
+    return List.copyOf(lines);
   }
 
   /** Whether a key range describes this corruption better than its file does. */
@@ -395,6 +419,11 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
         .add("damages", report.damages().stream().map(RepairStatus::facts).toList())
         .add("damagedRanges", report.ranges().stream().map(RangeText::facts).toList())
         .add("laggingPeers", report.laggingPeers())
+        .add(
+            "brokenLinks",
+            report.brokenLinks().stream()
+                .map(link -> new Facts().add("peer", link.peer()).add("relay", link.relay()))
+                .toList())
         .add("diskHangs", report.diskHangs())
         .add("scrubs", scrubs.ended())
         .add("scrubbing", scrubs.isRunning())

@@ -121,4 +121,24 @@ class StatusReportTest {
     return report(
         cluster(9, 9, false), new CertificateSurvey(Map.of(certificate, List.of(2)), NOW));
   }
+
+  @Test
+  void aBrokenLinkDegradesTheClusterAndIsNamedOnce() {
+    var scrubs = new RepairReport.Scrubs(0, false, 0, 0, RepairReport.Scrubs.NEVER);
+    var nodes = new TreeMap<Integer, RepairReport>();
+    for (int node = 1; node <= 2; node++) {
+      nodes.put(
+          node,
+          new RepairReport(0, 0, List.of(), scrubs, List.of(), false)
+              .withBrokenLinks(List.of(new RepairReport.BrokenLink(3 - node, 3))));
+    }
+    StatusReport report = StatusReports.of(cluster(9, 9, false), new RepairStatus(nodes));
+    assertTrue(remarks(report).getFirst().startsWith("degraded"));
+    assertEquals(
+        List.of(
+            "the link between nodes 1 and 2 is broken, so node 3 relays: check their network and"
+                + " logs"),
+        report.repairs().problems("node"));
+    assertTrue(StatusJson.of(report).contains("\"brokenLinks\":[{\"peer\":2,\"relay\":3}]"));
+  }
 }

@@ -104,6 +104,7 @@ public final class TraceLog implements RuntimeHost.Traces {
       case DAMAGE_REPAIRED -> DamageLog.repaired(group, DamageLocation.of(first), second);
       case REPAIR_STUCK -> DamageLog.stuck(group, DamageLocation.of(first), second);
       case SPILLED -> say(Level.INFO, event, group, "bytes", first, "runs", second);
+      case PEER_RELAYED -> say(Level.WARN, event, group, "peer", first, "relay", second);
       case MERGED -> say(Level.INFO, event, group, "runs", first, "bytes", second);
       case SCRUBBED -> say(Level.INFO, event, group, "bytes", first, "millis", second);
       case WRITES_WAIT -> say(Level.TRACE, event, group, "connection", first, "bytes", second);

@@ -73,6 +73,10 @@ public enum RarePath implements Mark {
       100),
   BUSY("a request was refused because a limit was reached", Needs.SMALL_PENDING),
   PEER_LAGS("a leader limited its writes for a slow peer", Needs.PEERS, Integer.MAX_VALUE),
+  PEER_RELAYED(
+      "a tunnel replaced a broken link, or ended",
+      Needs.PEERS.and(Needs.gate(FeatureGate.RELAYS)),
+      60),
   PEER_TOO_SLOW("a peer fell behind even at the lowest limit", Needs.PEERS, Integer.MAX_VALUE),
   WRITES_WAIT("a write waited at its leader for room in the log", Needs.SNAPSHOTS),
   FRAME_DROPPED(

@@ -34,6 +34,7 @@ public enum FrameKind {
   WANTED_ENTRIES(PeerFrame.WANTED_ENTRIES),
   RANGE_WANTED(PeerFrame.RANGE_WANTED),
   RANGE_PAGE(PeerFrame.RANGE_PAGE),
+  RELAY(PeerFrame.RELAY),
 
   /** A message of a guest. No kernel sends it. Its body begins with its number on its link. */
   MESSAGE(100);

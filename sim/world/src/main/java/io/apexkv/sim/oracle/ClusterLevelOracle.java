@@ -126,6 +126,7 @@ public final class ClusterLevelOracle extends Oracle implements WorldObserver {
           isFirstWith(FeatureGate.NUMBERED_QUORUM_FRAMES, level) && PeerFrame.term(frames, at) != 0
               ? "a number"
               : "";
+      case PeerFrame.RELAY -> FeatureGate.RELAYS.isOpenAt(level - 1) ? "" : "a relay frame";
       default -> "";
     };
   }

@@ -96,7 +96,7 @@ final class Tracer implements WorldObserver {
           LOG_FULL,
           MEMORY_FULL ->
           true;
-      case PEER_LAGS, PEER_TOO_SLOW -> true;
+      case PEER_LAGS, PEER_TOO_SLOW, PEER_RELAYED -> true;
       case DISK_FULL, DISK_HAS_ROOM, DISK_HANGS, DISK_GOES_ON, MAP_CHANGED, SERVER_GONE -> true;
       case SERVER_SUSPECT, SERVER_DEAD, SERVER_ALIVE, SUSPICION_REFUTED, DATAGRAMS_UNANSWERED ->
           true;
@@ -163,6 +163,10 @@ final class Tracer implements WorldObserver {
       case COPIES_REPAIRED -> "has taken " + second + " writes from another copy";
       case TOMBSTONES_FORGOTTEN -> "forgets " + second + " tombstones";
       case SPILLED -> "has spilled " + first + " bytes, and has " + second + " runs";
+      case PEER_RELAYED ->
+          second == 0
+              ? "closes its tunnel to node " + first
+              : "reaches node " + first + " through node " + second;
       case MERGED -> "has merged, and has " + first + " runs";
       case SNAPSHOT_DAMAGED -> "finds its snapshot damaged";
       case SNAPSHOT_WITHOUT_ROOM -> "has no room for a snapshot";

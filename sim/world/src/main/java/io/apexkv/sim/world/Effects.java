@@ -5,6 +5,8 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.RelayHeader;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.RarePath;
 import java.nio.ByteBuffer;
@@ -139,10 +141,26 @@ final class Effects implements Host {
     credit[peer] -= length;
     if (happens(1, peer, frames, offset, length)) {
       if (!node.isStranger()) {
-        world.observer().sent(node, peer, frames, offset, length);
-        world.faults().sent(node, peer, frames, offset, length);
+        observeSent(peer, frames, offset, length);
       }
       world.peers().send(startNanos, node.id(), peer, frames, offset, length);
+    }
+  }
+
+  /** Observers also see the frames that this node sends into a tunnel. */
+  private void observeSent(int peer, ByteBuffer frames, int offset, int length) {
+    world.observer().sent(node, peer, frames, offset, length);
+    world.faults().sent(node, peer, frames, offset, length);
+    int envelope = PeerFrame.HEADER_BYTES + RelayHeader.BYTES;
+    for (int at = offset;
+        at < offset + length;
+        at += Math.max(frames.getInt(at), PeerFrame.HEADER_BYTES)) {
+      if (PeerFrame.kind(frames, at) == PeerFrame.RELAY && frames.getInt(at) > envelope) {
+        RelayHeader header = RelayHeader.read(frames, at + PeerFrame.HEADER_BYTES);
+        if (header.type() == RelayHeader.DATA && header.origin() == node.id()) {
+          observeSent(header.target(), frames, at + envelope, frames.getInt(at) - envelope);
+        }
+      }
     }
   }
 

@@ -508,4 +508,11 @@ public final class FaultDirector {
   private boolean isDeadOutside() {
     return plan.outsiders() == Outsiders.DEAD;
   }
+
+  /** Asks once that a node lead a group, also after the faults have ended. */
+  public void transfer(int group, int node) {
+    long nowNanos = world.nowNanos();
+    Fault once = new Fault(FaultKind.TRANSFER, nowNanos, nowNanos, 1 << (node - 1), group, 0, 0);
+    new TransferClient(world, agenda, once).ask();
+  }
 }

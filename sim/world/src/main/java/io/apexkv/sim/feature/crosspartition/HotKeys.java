@@ -13,7 +13,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The check that no client starves while several repeat transactions on the same keys. */
+/**
+ * The check that no client starves while several repeat transactions on the same keys, also while a
+ * link between leaders stays broken.
+ */
 final class HotKeys extends Oracle {
 
   static final String NAME = "hot-keys";
@@ -51,14 +54,25 @@ final class HotKeys extends Oracle {
     clients.forEach(HotKeyClient::start);
     for (int round = 0; round < ROUNDS; round++) {
       elections = round == 0 ? -1 : context.world().traced(Trace.LEADER);
-      clients.forEach(HotKeyClient::resetSuccesses);
-      await(() -> successes().contains(0) ? starvation() : null);
+      awaitRound();
+    }
+    elections = -1; // until the tunnel is open, clients of other nodes may run ahead
+    if (LeaderLink.cut(context)) {
+      awaitRound();
+      awaitRound();
+      context.world().operator().heal();
+      awaitRound();
     }
     clients.forEach(HotKeyClient::stop);
     await(
         () ->
             context.convergence().unanswered(clients.stream().mapToInt(SimClient::pending).sum()));
     clients.forEach(HotKeyClient::close);
+  }
+
+  private void awaitRound() {
+    clients.forEach(HotKeyClient::resetSuccesses);
+    await(() -> successes().contains(0) ? starvation() : null);
   }
 
   private void checkLead() {

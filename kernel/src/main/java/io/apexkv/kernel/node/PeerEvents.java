@@ -1,0 +1,117 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.BootId;
+import io.apexkv.kernel.HandshakeClaim;
+import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.peer.PeerLinks;
+import io.apexkv.kernel.peer.PeerListener;
+import io.apexkv.kernel.peer.PeerRouter;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.FrameError;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Delivers the connections and frames of peers to the subsystems. */
+final class PeerEvents implements PeerListener {
+
+  final PeerLinks links;
+  private final PeerRouter router;
+  private final NodeContext node;
+  private final StorageSubsystem storage;
+  private final RaftSubsystem raft;
+  private final ClientSubsystem clients;
+  private final ReplicaSubsystem replicas;
+  private final ClusterSubsystem cluster;
+  private final RequestSubsystem frontend;
+
+  PeerEvents(
+      NodeContext node,
+      StorageSubsystem storage,
+      RaftSubsystem raft,
+      ClientSubsystem clients,
+      ReplicaSubsystem replicas,
+      RepairSubsystem repair,
+      ClusterSubsystem cluster,
+      RequestSubsystem frontend) {
+    this.node = node;
+    this.storage = storage;
+    this.raft = raft;
+    this.clients = clients;
+    this.replicas = replicas;
+    this.cluster = cluster;
+    this.frontend = frontend;
+    links =
+        new PeerLinks(node.config(), node.seed(), node.life(), node.traces(), raft.outbox, this);
+    router =
+        new PeerRouter(
+            node.config(),
+            raft.groups,
+            frontend.requests,
+            replicas.keyspaces,
+            raft.transfers,
+            repair.stateRepair,
+            repair.ranges,
+            repair.scrubs.digests(),
+            cluster.refusals,
+            cluster.keeper,
+            cluster.levels,
+            links,
+            cluster.rollbackGuard);
+  }
+
+  void flush(long nowNanos) {
+    if (links.isTickDue(nowNanos)) {
+      boolean mayRelay = replicas.maps.map().allows(FeatureGate.RELAYS);
+      links.tick(nowNanos, mayRelay ? replicas.maps.members() : List.of());
+    }
+  }
+
+  @Override
+  public void connected(int peer, long bootId, boolean wasRelayed) {
+    MemoryPools pools = node.pools();
+    cluster.rollbackGuard.peerUp(peer, bootId, wasRelayed);
+    node.config().memory().extend(pools.connect(raft.outbox.connected().size()));
+    storage.slabs.growTo(pools.valueChunks(), pools.reservedBytes());
+    raft.groups.peerUp(peer, bootId);
+    clients.link.peerUp(peer, BootId.counter(bootId));
+    cluster.gossip.peerUp(peer);
+  }
+
+  @Override
+  public void rerouted(int peer, long bootId) {
+    raft.groups.peerUp(peer, bootId);
+    clients.forwards.peerDown(peer);
+    frontend.steps.peerDown(peer);
+  }
+
+  @Override
+  public void disconnected(int peer) {
+    cluster.rollbackGuard.peerDown();
+    cluster.levels.peerDown(peer);
+    raft.groups.peerDown(node.clock().nowNanos(), peer);
+    clients.peerDown(peer);
+    frontend.steps.peerDown(peer);
+    replicas.keyspaces.peerDown(peer);
+  }
+
+  @Override
+  public void received(int peer, ByteBuffer buffer, int offset, int length) {
+    long nowNanos = node.clock().nowNanos();
+    cluster.gossip.heard(nowNanos, peer);
+    FrameError error = router.accept(nowNanos, peer, buffer, offset, length);
+    if (error != null) {
+      node.traces().add(Trace.FRAME_DROPPED, 0, peer, error.code());
+    }
+  }
+
+  @Override
+  public void greeted(HandshakeClaim peer) {
+    cluster.refusals.greeted(peer);
+  }
+
+  @Override
+  public HandshakeClaim claim() {
+    return cluster.refusals.claim();
+  }
+}
