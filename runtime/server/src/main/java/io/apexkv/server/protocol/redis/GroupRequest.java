@@ -21,7 +21,7 @@ import java.util.List;
  */
 final class GroupRequest implements Errand {
 
-  /** The maximum number of attempts while the response is BUSY. */
+  /** The maximum number of attempts while the response is BUSY. Only time limits a LONG_READ. */
   static final int ATTEMPTS = 32;
 
   /**
@@ -162,8 +162,8 @@ final class GroupRequest implements Errand {
       omitsValues = false; // the leader has not learned of level 3 yet
     } else if (answer.isError(ErrorWord.UNSUPPORTED) && isReadTxn() && !isLongRead) {
       isLong = true; // the leader runs an older release
-    } else if (attempts < ATTEMPTS && mayRetry(answer)) {
-      shouldBackOff = isCrossPartition();
+    } else if ((attempts < ATTEMPTS || isLongRead) && mayRetry(answer)) {
+      shouldBackOff = isCrossPartition() || isLongRead;
     } else {
       throw isCrossPartition() && isRead ? answer.failure().withoutEffect() : answer.failure();
     }

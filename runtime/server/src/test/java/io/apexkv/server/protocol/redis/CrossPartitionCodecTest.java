@@ -176,6 +176,22 @@ class CrossPartitionCodecTest {
   }
 
   @Test
+  void aLongReadPollsABusyNodeUntilItsDeadline() {
+    level = 4;
+    client.canNap = true;
+    client.receive("MGET a a\r\n");
+    client.error("TOO_LARGE: split it");
+    for (; millis < GroupRequest.RETRY_MILLIS; millis += 5) {
+      client.error("BUSY: overloaded");
+      assertEquals(List.of(), pending());
+      client.wake();
+      assertEquals(List.of(ClientCommand.LONG_READ), pending());
+    }
+    client.error("BUSY: overloaded");
+    assertEquals("-ERR BUSY: overloaded\r\n", client.replies());
+  }
+
+  @Test
   void onlyAReadBeyondALongReadIsSplitAndCounted() {
     level = 4;
     client.receive("MGET a a\r\n");
