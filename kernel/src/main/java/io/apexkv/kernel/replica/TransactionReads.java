@@ -126,10 +126,12 @@ final class TransactionReads {
       }
       return answer(slot, ByteBuffer.allocate(1).put((byte) ReadStep.CONTINUED));
     }
+    int status = ReadStep.CONTINUED;
     if (next == 0) {
+      status = set.expiryMillis() <= logTimeMillis ? ReadStep.EXPIRED : ReadStep.RESTARTED;
       set.restart(step.round());
     }
-    return beginPage(slot, state.engine(), new ReadPage(set, next), logTimeMillis);
+    return beginPage(slot, state.engine(), new ReadPage(set, next, status), logTimeMillis);
   }
 
   private int beginPage(int slot, Engine engine, ReadPage page, long logTimeMillis) {
@@ -167,7 +169,7 @@ final class TransactionReads {
       leftBytes -= read.snapshot.resume();
       if (!read.snapshot.hasKeysLeft()) {
         leftBytes -= finish(read);
-      } else if (isOverdue(reads.request(read.slot))) {
+      } else if (isOverdue(read)) {
         read.snapshot.close();
         fail(read.slot, "TOO_LARGE: the disk is too slow to read so many keys in time; split them");
       } else {
@@ -177,9 +179,18 @@ final class TransactionReads {
     return leftBytes <= 0;
   }
 
-  private boolean isOverdue(Request request) {
-    return request.command != ClientCommand.TXN
-        && clock.nowNanos() - request.startedNanos >= timeoutNanos;
+  /** A step must fail before its coordinator times out, which cannot tell why the step is late. */
+  private boolean isOverdue(Read read) {
+    if (read.page != null) {
+      return read.page.set.clauses.count() > Clauses.MOST
+          && read.page.set.diskNanos + ageNanos(read) >= timeoutNanos / 3 * 2;
+    }
+    return reads.request(read.slot).command == ClientCommand.READ_TXN
+        && ageNanos(read) >= timeoutNanos;
+  }
+
+  private long ageNanos(Read read) {
+    return clock.nowNanos() - reads.request(read.slot).startedNanos;
   }
 
   /** Answers a read without keys left, unless lookups are in flight; returns the answer's bytes. */
@@ -188,6 +199,10 @@ final class TransactionReads {
     if (state == MultiGet.State.READING) {
       finishing.addLast(read);
       return 0;
+    }
+    if (read.page != null) {
+      read.page.set.diskNanos += ageNanos(read);
+      clock.requestFlush(); // the coordinator may be this node
     }
     int bytes =
         switch (state) {
@@ -200,9 +215,6 @@ final class TransactionReads {
           }
         };
     read.snapshot.close();
-    if (read.page != null) {
-      clock.requestFlush(); // the coordinator may be this node
-    }
     return bytes;
   }
 

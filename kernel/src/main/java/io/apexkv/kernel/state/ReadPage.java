@@ -14,16 +14,17 @@ import java.nio.ByteBuffer;
 
 /** Evaluates the next clauses of a {@link ReadSet}, as the answer to a {@link ReadStep}. */
 public final class ReadPage {
-  private final ReadSet set;
-  private final boolean isFirst;
+  public final ReadSet set;
+  private final int status;
   private final Clauses clauses;
 
   /**
    * @param first a clause of the set
+   * @param status see {@link ReadStep}
    */
-  public ReadPage(ReadSet set, int first) {
+  public ReadPage(ReadSet set, int first, int status) {
     this.set = set;
-    isFirst = first == 0;
+    this.status = status;
     Clauses all = set.clauses;
     int count = Math.min(all.count() - first, set.pageClauses);
     clauses = count == all.count() ? all : slice(all, first, count);
@@ -73,6 +74,6 @@ public final class ReadPage {
     if (snapshot != null || done == set.pageClauses) {
       set.pageClauses = Math.max(1, done == clauses.count() ? 2 * done : done);
     }
-    return draft.results().put(0, (byte) (isFirst ? ReadStep.RESTARTED : ReadStep.CONTINUED));
+    return draft.results().put(0, (byte) status);
   }
 }

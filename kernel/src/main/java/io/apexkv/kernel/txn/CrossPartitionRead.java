@@ -3,6 +3,7 @@ package io.apexkv.kernel.txn;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.txn.StepCalls.Reply;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
 final class CrossPartitionRead {
   private static final long MIN_BACKOFF_NANOS = 1_000_000;
   private static final long MAX_BACKOFF_NANOS = 20_000_000;
+  private static final int MAX_EXPIRED_ROUNDS = 12;
   private static final String TIMED_OUT =
       "BUSY: the read did not finish, because a partition has no stable leader or its keys kept"
           + " changing; try again";
@@ -38,6 +40,7 @@ final class CrossPartitionRead {
   private final long deadlineNanos;
   private long retryNanos = Long.MAX_VALUE;
   private String timeoutError = TIMED_OUT;
+  private int expiredRounds;
   private boolean holdsKeys;
   private boolean waitsForMemory;
   private boolean hasEnded;
@@ -49,6 +52,7 @@ final class CrossPartitionRead {
   private boolean isValidating;
   private boolean backsOff;
   private boolean lacksLeader;
+  private boolean hasExpiredKey;
 
   CrossPartitionRead(ReadCoordinator coordinator, long id, ReadPlan plan, long deadlineNanos) {
     this.coordinator = coordinator;
@@ -80,6 +84,7 @@ final class CrossPartitionRead {
     validParts = 0;
     backsOff = false;
     lacksLeader = false;
+    hasExpiredKey = false;
     isValidating = plan.isComplete();
     Hold hold = holdsKeys ? Hold.FIRM : Hold.NONE;
     for (ReadPart part : plan.parts) {
@@ -143,6 +148,7 @@ final class CrossPartitionRead {
   }
 
   private void take(ReadPart part, ByteBuffer page) {
+    hasExpiredKey |= page.get(0) == ReadStep.EXPIRED;
     int before = part.resultBytes();
     if (part.add(page, round)) {
       holdsKeys = true;
@@ -172,8 +178,11 @@ final class CrossPartitionRead {
         clear(part);
       }
     }
+    expiredRounds += hasExpiredKey ? 1 : 0;
     if (lacksLeader) {
       startOver();
+    } else if (hasExpiredKey && isStarvedByExpiry()) {
+      fail("TOO_LARGE: the keys expire too often to read so many at one instant; split them");
     } else if (backsOff) {
       backOff();
     } else {
@@ -181,9 +190,17 @@ final class CrossPartitionRead {
     }
   }
 
-  /** A read that cannot finish soon must not delay the writers of healthy partitions. */
+  /** No hold stops expiry. But a read outlasts a short burst, or the expiry of a few keys. */
+  private boolean isStarvedByExpiry() {
+    return plan.clauses() > Clauses.MOST
+        && expiredRounds >= MAX_EXPIRED_ROUNDS
+        && clock.nowNanos() - request.startedNanos >= (deadlineNanos - request.startedNanos) / 8;
+  }
+
+  /** A read that cannot finish soon must not delay the requests of healthy partitions. */
   private void startOver() {
     closeParts();
+    coordinator.endLargeTurn(this);
     holdsKeys = false;
     backOff();
   }

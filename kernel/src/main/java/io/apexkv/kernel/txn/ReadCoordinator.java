@@ -145,12 +145,16 @@ public final class ReadCoordinator {
         || takeLargeTurn(read);
   }
 
-  /** Whether a read may exceed the limit on results, from now on until it ends. */
+  /** Whether a read may exceed the limit on results, until {@link #endLargeTurn}. */
   boolean takeLargeTurn(CrossPartitionRead read) {
     if (large == null && longResults.bytes() <= ReadStep.MAX_VALUE_BYTES) {
       large = read;
     }
     return read.equals(large);
+  }
+
+  void endLargeTurn(CrossPartitionRead read) {
+    large = read.equals(large) ? null : large;
   }
 
   void answer(CrossPartitionRead read, ByteBuffer results) {
@@ -177,7 +181,7 @@ public final class ReadCoordinator {
     Check.that(reads.remove(read.id) != null, "a read ends once");
     admission.finish(read.request);
     planBytes -= planBytes(read);
-    large = read.equals(large) ? null : large;
+    endLargeTurn(read);
   }
 
   void wakeAt(long nanos) {

@@ -42,7 +42,7 @@ final class ReadPart {
   /** Takes the page of a round; returns whether it has replaced earlier results. */
   boolean add(ByteBuffer page, int round) {
     boolean replaces = false;
-    if (page.get(0) == ReadStep.RESTARTED) {
+    if (page.get(0) != ReadStep.CONTINUED) {
       replaces = !results.isEmpty();
       clear();
       since = round;

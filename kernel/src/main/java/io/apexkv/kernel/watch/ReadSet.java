@@ -18,6 +18,9 @@ public final class ReadSet {
   /** How many clauses the next page may cover. It shrinks if their values do not fit. */
   public int pageClauses;
 
+  /** The duration of all finished steps that have read from disk. */
+  public long diskNanos;
+
   final long id;
   final long group;
   final long[] hashes;

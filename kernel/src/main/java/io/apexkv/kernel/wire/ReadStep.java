@@ -11,8 +11,8 @@ import java.util.List;
  *   round u32 · since u32 · next u32 · hold u8 · clauses, only if since is 0
  * </pre>
  *
- * <p>The answer is a page in RESULTS: {@link #RESTARTED} or {@link #CONTINUED}, and one result for
- * each clause. A comparison has DONE or NOT_FOUND. A leader without the read set answers NOT_FOUND.
+ * <p>The answer is a page in RESULTS: a status such as {@link #CONTINUED}, and one result for each
+ * clause. A comparison has DONE or NOT_FOUND. A leader without the read set answers NOT_FOUND.
  *
  * @param id identifies the read set
  * @param round counts the read's rounds, from 1
@@ -34,6 +34,9 @@ public record ReadStep(int code, long id, int round, int since, int next, Hold h
 
   /** Status of a page: the earlier pages are still valid. */
   public static final int CONTINUED = 1;
+
+  /** Status of a page: like RESTARTED, and a key of the earlier pages has expired. */
+  public static final int EXPIRED = 2;
 
   /** The most clauses of a read. */
   public static final int MAX_CLAUSES = 1 << 14;

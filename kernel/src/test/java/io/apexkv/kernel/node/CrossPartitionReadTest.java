@@ -232,13 +232,7 @@ final class CrossPartitionReadTest {
   @ValueSource(booleans = {false, true})
   void longResultsComeInPieces(boolean isOnDisk) {
     if (isOnDisk) {
-      for (MiniServer server : cluster.servers) {
-        server.config =
-            server.config.with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 16 << 10));
-      }
-      cluster.setKnobs(Knobs.DEFAULT.with(Knob.READ_TXN_BYTES, 1));
-      cluster.restartAll();
-      cluster.electAll();
+      restartWithTables(Knobs.DEFAULT.with(Knob.READ_TXN_BYTES, 1));
     }
     List<String> values = new ArrayList<>();
     Payload read = new Payload();
@@ -264,6 +258,72 @@ final class CrossPartitionReadTest {
     idle.send(ClientCommand.LONG_READ, read);
     assertEquals(ClientAnswer.RESULTS_PIECE, ClientFrame.command(idle.frame(), 0));
     assertBegins("BUSY: an earlier", idle.ask(ClientCommand.LONG_READ, read));
+  }
+
+  private void restartWithTables(Knobs knobs) {
+    for (MiniServer server : cluster.servers) {
+      server.config =
+          server.config.with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 16 << 10));
+    }
+    cluster.setKnobs(knobs);
+    cluster.restartAll();
+    cluster.electAll();
+    for (int group = 1; group <= 3; group++) {
+      lead(group, group);
+    }
+  }
+
+  /** Starts a read at node 1, with one clause about $1 and the others about $2k1, $2k2, ... */
+  private MiniClient sendWide(String clause, int clauses) {
+    Payload read = new Payload();
+    MiniTransaction.append(read, keys(clause + " $1"));
+    for (int i = 1; i < clauses; i++) {
+      MiniTransaction.append(read, keys(clause + " $2k" + i));
+    }
+    MiniClient reader = operator.client(1);
+    reader.send(ClientCommand.READ_TXN, read);
+    return reader;
+  }
+
+  /** After TOO_LARGE, Redis reads key by key. Neither 64 keys nor a short burst cause that. */
+  @ParameterizedTest
+  @CsvSource({"65, 8, TOO_LARGE: the keys expire", "64, 8, THEN absent", "65, 1, THEN absent"})
+  void aWideReadGivesUpIfAKeyExpiresInEveryRound(int clauses, int gapMillis, String answer) {
+    cluster.delayMillis = gapMillis / 2;
+    List<String> puts = new ArrayList<>();
+    for (int i = 1; i <= 64; i++) {
+      puts.add("PUT $2k" + i + " v #" + gapMillis * i);
+    }
+    assertBegins("THEN", run(String.join("; ", puts)));
+    assertBegins(answer, MiniTransaction.answer(sendWide("GET", clauses)));
+  }
+
+  @Test
+  void aWideReadReportsASlowDiskBeforeItTimesOut() {
+    restartWithTables(Knobs.DEFAULT.with(Knob.MULTI_GET_LOOKUPS, 1));
+    for (int i = 1; i < 100; i++) {
+      run("PUT $2k" + i + " " + "x".repeat(2000));
+    }
+    MiniClient reader = sendWide("PRESENT", 100);
+    for (int millis = 0; millis < 5000 && !reader.hasAnswer(); millis++) {
+      cluster.server(2).tableReadsHeld = millis % 200 != 0;
+      cluster.step();
+    }
+    cluster.server(2).tableReadsHeld = false;
+    assertBegins("TOO_LARGE: the disk is too slow", MiniTransaction.answer(reader));
+  }
+
+  @Test
+  void aReadWithoutALeaderLeavesTheMemoryToOthers() {
+    restartWithTables(Knobs.DEFAULT.with(Knob.READ_TXN_BYTES, 1));
+    run("PUT $1 " + "x".repeat(1100));
+    MiniClient stuck = collect("GET $1; GET $1; GET $2");
+    cluster.kill(cluster.server(2));
+    cluster.fate = (_, _, frame) -> PeerFrame.group(frame, 0) == 2 ? 0 : 1;
+    cluster.run(5);
+    assertBegins("THEN x", MiniTransaction.answer(send(1, "GET $1; GET $1; GET $3")));
+    assertFalse(stuck.hasAnswer());
+    cluster.restart(cluster.server(2));
   }
 
   private static ByteBuffer fetch(MiniClient client) {
