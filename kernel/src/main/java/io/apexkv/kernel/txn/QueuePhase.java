@@ -51,7 +51,7 @@ final class QueuePhase implements PendingTxn.Phase {
         coordinator.queues.enter(plan, () -> coordinator.calls.defer(() -> txn.phase.tick()));
     txn.ticket = ticket;
     queuedNanos = coordinator.nowNanos();
-    if (ticket.isContended()) {
+    if (!ticket.hasTurn()) {
       coordinator.conflicts++;
       txn.expectConflicts(plan);
     }

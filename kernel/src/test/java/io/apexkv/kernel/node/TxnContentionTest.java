@@ -24,6 +24,9 @@ final class TxnContentionTest {
   private int commits;
   private int errors;
 
+  /** The errors of transactions that had already sent a PREPARE. */
+  private int lateErrors;
+
   /** Repeats its transaction without a pause. */
   private record Writer(MiniClient client, String text) {}
 
@@ -52,10 +55,12 @@ final class TxnContentionTest {
     cluster.step();
     for (Writer writer : writers) {
       if (writer.client.hasAnswer()) {
-        if (MiniTransaction.answer(writer.client).startsWith("THEN")) {
+        String answer = MiniTransaction.answer(writer.client);
+        if (answer.startsWith("THEN")) {
           commits++;
         } else {
           errors++;
+          lateErrors += answer.contains("too many others wait") ? 0 : 1;
         }
         MiniTransaction.send(writer.client, writer.text);
       }
@@ -105,5 +110,12 @@ final class TxnContentionTest {
     assertEquals(0, errors);
     int overloaded = commitsWith(200);
     assertTrue(errors > 0 && overloaded >= 0.8 * saturated, overloaded + " of " + saturated);
+  }
+
+  @Test
+  void admittedTransactionsDoNotTimeOutOnSlowLinks() {
+    cluster.delayMillis = 12;
+    assertTrue(commitsWith(64) > 0 && errors > 0);
+    assertEquals(0, lateErrors);
   }
 }
