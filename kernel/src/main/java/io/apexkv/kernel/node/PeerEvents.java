@@ -2,6 +2,7 @@ package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.HandshakeClaim;
+import io.apexkv.kernel.Member;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.peer.PeerLinks;
@@ -24,6 +25,13 @@ final class PeerEvents implements PeerListener {
   private final ReplicaSubsystem replicas;
   private final ClusterSubsystem cluster;
   private final RequestSubsystem frontend;
+
+  /**
+   * The servers whose links are probed. Cached by map version, so that a tick allocates nothing.
+   */
+  private List<Member> servers = List.of();
+
+  private long mapVersion = -1;
 
   PeerEvents(
       NodeContext node,
@@ -61,10 +69,15 @@ final class PeerEvents implements PeerListener {
   }
 
   void flush(long nowNanos) {
-    if (links.isTickDue(nowNanos)) {
-      boolean mayRelay = replicas.maps.map().allows(FeatureGate.RELAYS);
-      links.tick(nowNanos, mayRelay ? replicas.maps.members() : List.of());
+    if (!links.isTickDue(nowNanos)) {
+      return;
     }
+    if (mapVersion != replicas.maps.version()) {
+      mapVersion = replicas.maps.version();
+      boolean mayRelay = replicas.maps.map().allows(FeatureGate.RELAYS);
+      servers = mayRelay ? replicas.maps.members() : List.of();
+    }
+    links.tick(nowNanos, servers);
   }
 
   @Override

@@ -151,9 +151,10 @@ public final class PeerLinks implements PeerReceiver {
     for (int i = links.first(); i >= 0; i = links.next(i)) {
       maintain(links.valueAt(i));
     }
-    for (Member server : servers) {
-      if (server.node() != node && servers.size() > 2) {
-        probe(link(server.node()));
+    for (int i = 0; i < servers.size(); i++) {
+      int peer = servers.get(i).node();
+      if (peer != node && servers.size() > 2) {
+        probe(link(peer));
       }
     }
   }

@@ -136,6 +136,12 @@ final class WarmPathAllocationTest {
   }
 
   @Test
+  void healthyLinksAreMonitored() {
+    cluster.steps(3000); // the level rises
+    assertNone(Allocations.bytesOfSecondRun(() -> cluster.steps(10_000)));
+  }
+
+  @Test
   void aFollowerForwards() {
     assertNone(bytes(cluster.node(false), puts, gets));
     assertEquals(ClientAnswer.VALUE, cluster.node(false).lastAnswer);
