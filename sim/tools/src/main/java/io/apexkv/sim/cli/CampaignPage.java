@@ -8,12 +8,15 @@ import io.apexkv.sim.campaign.Determinism;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.GuestWork;
 import io.apexkv.sim.campaign.Totals;
+import io.apexkv.sim.marks.Exemption;
+import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.page.PageTemplate;
 import io.apexkv.sim.plan.Quantities;
 import io.apexkv.sim.world.TraceHash;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The HTML report of a campaign: its verdict, totals, failures and {@link CoverageTables}. */
 public final class CampaignPage {
@@ -48,6 +51,7 @@ public final class CampaignPage {
     sums();
     failures();
     missing();
+    exemptions();
     CoveragePlot.write(html, totals.coverage());
     CoverageTables.pairs(html, totals);
     CoverageTables.marks(html, totals.marks());
@@ -171,6 +175,31 @@ public final class CampaignPage {
     }
     String replay = Reports.replay(seed, options);
     return summary.isOfGuest() ? replay : replay + " --html seed-" + seed + ".html";
+  }
+
+  private void exemptions() {
+    if (totals.exemptions().isEmpty()) {
+      return;
+    }
+    String share = number(totals.seedsSkippingCheckClass()) + " of " + count(totals.runs(), "seed");
+    html.open("section", "id", "exemptions").element("h2", "Exemptions");
+    html.open("p").element("b", share + " skipped a whole class of checks.");
+    html.text(" An exemption is a condition under which a run skips or weakens a check.").close();
+    html.open("ul");
+    totals.exemptions().forEach(this::exemption);
+    html.close().close();
+  }
+
+  private void exemption(String name, long seeds) {
+    if (seeds == 0) {
+      return;
+    }
+    html.open("li").text(name + ": " + count(seeds, "seed") + ". ");
+    // A campaign of another build may have exemptions that this build lacks.
+    Stream.of(Exemption.values())
+        .filter(known -> Mark.labelOf(known).equals(name))
+        .forEach(known -> html.element("small", known.story()));
+    html.close();
   }
 
   private void missing() {

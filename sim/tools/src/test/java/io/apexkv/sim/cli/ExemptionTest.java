@@ -35,9 +35,12 @@ class ExemptionTest {
         : number + " " + Mutants.find(Integer.toString(number)).orElseThrow().name();
   }
 
+  private static CampaignSummary summary(Totals totals) {
+    return new CampaignSummary(new BuildIdentity("01", "abc", ""), List.of(), totals, 0);
+  }
+
   private static String textAndJson(Totals totals) {
-    CampaignSummary summary =
-        new CampaignSummary(new BuildIdentity("01", "abc", ""), List.of(), totals, 0);
+    CampaignSummary summary = summary(totals);
     StringWriter text = new StringWriter();
     CampaignReport.print(new PrintWriter(text), summary);
     return text + CampaignReport.json(summary);
@@ -58,6 +61,18 @@ class ExemptionTest {
             "\"seedsSkippingCheckClass\":2")) {
       assertTrue(report.contains(expected), report);
     }
+  }
+
+  @Test
+  void theCampaignPageListsTheUsedExemptions() {
+    Totals totals = seed(1, Exemption.LOST_WRITES, Exemption.SHORT_PAGES);
+    totals.add(seed(2, Exemption.SHORT_PAGES));
+    String page = CampaignPage.of(summary(totals));
+    assertTrue(page.contains("1 of 2 seeds skipped a whole class of checks."));
+    assertTrue(page.contains("lost writes: 1 seed") && page.contains("short pages: 2 seeds"));
+    assertTrue(page.contains(Exemption.LOST_WRITES.story()));
+    assertFalse(page.contains("stopped cluster: "));
+    assertFalse(CampaignPage.of(summary(new Totals())).contains("whole class"));
   }
 
   @Test
