@@ -94,8 +94,8 @@ final class PageOptions {
   }
 
   /** A seed on the mutant. */
-  static OnMutant seed(long seed) {
+  static OnMutant seed(long seed, String variant) {
     return (mutant, compiler, off, replay) ->
-        MutantRecording.ofSeed(mutant, compiler, seed, off, replay);
+        MutantRecording.ofSeed(mutant, compiler, seed, variant, off, replay);
   }
 }

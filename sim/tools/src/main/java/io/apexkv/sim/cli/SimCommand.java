@@ -16,7 +16,6 @@ import static io.apexkv.sim.cli.ShrinkOptions.SHRINK;
 
 import io.apexkv.console.shell.Installation;
 import io.apexkv.console.shell.Printable;
-import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.campaign.BuildIdentity;
 import io.apexkv.sim.campaign.CampaignRefused;
@@ -226,7 +225,7 @@ public final class SimCommand implements Callable<Integer> {
   private void refuseCombinations(CommandLine line) {
     campaign.search().refuseCombinations(line);
     for (String option : List.of(PlanOptions.VARIANT, PlanOptions.FOCUS)) {
-      WrongUse.alone(line, option, MERGE, SIMULATION, MUTANT, MEMBERSHIP, FEATURES, KEYSPACES);
+      WrongUse.alone(line, option, MERGE, SIMULATION, MEMBERSHIP, FEATURES, KEYSPACES);
     }
     if (seed == null && !campaign.hasSeeds() && !campaign.isMerge()) {
       throw WrongUse.found(
@@ -266,8 +265,8 @@ public final class SimCommand implements Callable<Integer> {
       return guest.runOne(line, number) ? PASSED : FAILED;
     }
     if (page.isMutantWanted()) {
-      String again = ShellLine.apex("sim", SEED, Long.toString(number));
-      PageOptions.OnMutant run = PageOptions.seed(number);
+      String again = Reports.replay(number, KernelWork.options(plans(), Set.of()));
+      PageOptions.OnMutant run = PageOptions.seed(number, plans().variant());
       return page.runMutant(line, "seed " + number, again, off, run) ? PASSED : FAILED;
     }
     return runOnKernels(number, bounds, off);

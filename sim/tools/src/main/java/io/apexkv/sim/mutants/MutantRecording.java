@@ -15,13 +15,19 @@ public final class MutantRecording {
   /**
    * Compiles the mutant and runs the seed.
    *
+   * @param variant the text of {@code --variant}; empty for the plan that a hunt runs
    * @param moreChecksOff names of checks that don't judge either
    * @param replay the line to paste to run it again
    */
   public static SeedRecorder.Recorded ofSeed(
-      Mutant mutant, MutantCompiler compiler, long seed, Set<String> moreChecksOff, String replay) {
+      Mutant mutant,
+      MutantCompiler compiler,
+      long seed,
+      String variant,
+      Set<String> moreChecksOff,
+      String replay) {
     return recorder(mutant, compiler)
-        .record(seed, checksOff(mutant, moreChecksOff), replay, note(mutant));
+        .record(seed, variant, checksOff(mutant, moreChecksOff), replay, note(mutant));
   }
 
   /**

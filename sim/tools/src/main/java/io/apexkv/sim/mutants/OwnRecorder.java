@@ -3,6 +3,7 @@ package io.apexkv.sim.mutants;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Variants;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.RunResult;
@@ -32,8 +33,11 @@ public final class OwnRecorder implements SeedRecorder {
   }
 
   @Override
-  public Recorded record(long seed, Set<String> checksOff, String replay, String note) {
-    return record(plans.apply(seed), checksOff, new Origin("Seed " + seed, replay, note));
+  public Recorded record(
+      long seed, String variant, Set<String> checksOff, String replay, String note) {
+    Plan plan =
+        variant.isEmpty() ? plans.apply(seed) : Features.plan(Variants.parse(seed, variant));
+    return record(plan, checksOff, new Origin("Seed " + seed, replay, note));
   }
 
   private static Recorded record(Plan plan, Set<String> checksOff, Origin origin) {

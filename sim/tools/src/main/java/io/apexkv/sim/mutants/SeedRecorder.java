@@ -24,11 +24,12 @@ public interface SeedRecorder {
   /**
    * Runs one seed and records it.
    *
+   * @param variant the text of {@code --variant}, which overrides {@link #with}; may be empty
    * @param checksOff names of checks that don't judge
    * @param replay the line to paste to run it again
    * @param note what else a reader of the page has to know
    */
-  Recorded record(long seed, Set<String> checksOff, String replay, String note);
+  Recorded record(long seed, String variant, Set<String> checksOff, String replay, String note);
 
   /**
    * Runs a scenario and records it, if it is a plan; a script has no page, and empty data.

@@ -90,6 +90,15 @@ class SimCommandTest {
   }
 
   @Test
+  void aMutantRunsThePlanOfAFocusAndAVariant(@TempDir Path folder) throws Exception {
+    Path page = folder.resolve("mutant.html");
+    int code = run("--seed=1", "--mutant=10", "--focus=log", "--variant=nodes=5", "--html=" + page);
+    assertEquals(1, code, () -> out + "" + err);
+    assertTrue(out.toString().contains(" of 5 disks"), out::toString);
+    assertTrue(Files.readString(page).contains("--seed 1 --variant focus=log,nodes=5 --mutant 10"));
+  }
+
+  @Test
   void aPageThatCanNotBeWrittenIsRefusedBeforeAnythingRuns(@TempDir Path folder) {
     String missing = folder.resolve("no/x.html").toString();
     assertEquals(64, run("--seed", "1", "--html", missing));

@@ -58,7 +58,7 @@ class MutantLoaderTest {
   void aRecordedSeedIsTheSameRunAndItsPageComesOutAsText() {
     SeedResult ordinary = new OwnRunner().run(SEED, Set.of(), Set.of());
     SeedRecorder.Recorded recorded =
-        new MutantLoader(Map.of()).recorder().record(SEED, Set.of(), "the line", "a note");
+        new MutantLoader(Map.of()).recorder().record(SEED, "", Set.of(), "the line", "a note");
     assertEquals(ordinary.traceHash(), recorded.traceHash());
     assertEquals("", recorded.failedCheck());
     assertTrue(recorded.pageData().startsWith("{\"kind\":\"run\""));

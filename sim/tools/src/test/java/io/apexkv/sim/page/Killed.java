@@ -70,7 +70,7 @@ final class Killed {
       String plan = ScenarioWriter.write("A seed.", Features.plan(seed));
       if (goal.broken().run(plan, goal.checksOff()).failedCheck().equals(goal.check())) {
         String replay = "./apex sim --seed " + seed + " --mutant " + mutantName;
-        return MutantRecording.ofSeed(mutant, compiler, seed, Set.of(), replay).pageData();
+        return MutantRecording.ofSeed(mutant, compiler, seed, "", Set.of(), replay).pageData();
       }
     }
     return fail(mutant + " survives " + MOST_SEEDS + " seeds");
