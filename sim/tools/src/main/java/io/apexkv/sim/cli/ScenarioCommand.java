@@ -1,6 +1,5 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.mutants.MutantRecording;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
@@ -202,7 +201,7 @@ public final class ScenarioCommand implements Callable<Integer> {
 
   /** The line that runs a scenario again. */
   private static String again(ChosenScenario one) {
-    return ShellLine.apex("scenario", one.name());
+    return Reports.apex("scenario", one.name());
   }
 
   private static List<String> names(List<ChosenScenario> all) {

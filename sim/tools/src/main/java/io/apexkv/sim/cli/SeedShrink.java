@@ -1,6 +1,5 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.campaign.Determinism;
 import io.apexkv.sim.campaign.KernelWork;
 import io.apexkv.sim.campaign.PlanOptions;
@@ -50,8 +49,8 @@ final class SeedShrink {
     Shrinking.Commands commands =
         new Shrinking.Commands(
             Reports.replay(plan.seed(), options),
-            ShellLine.apex("scenario") + without,
-            ShellLine.apex("scenario") + without);
+            Reports.apex("scenario") + without,
+            Reports.apex("scenario") + without);
     Trials.Goal goal =
         new Trials.Goal(new OwnPlanRunner(factory), Optional.empty(), failure.check(), off);
     new Shrinking(line, bounds).shrink("seed " + plan.seed(), plan, goal, commands, file);

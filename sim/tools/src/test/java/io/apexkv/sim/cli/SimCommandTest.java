@@ -190,6 +190,20 @@ class SimCommandTest {
   }
 
   @Test
+  void theCommandsOfAShrunkPlanKeepTheReplacedClasses(@TempDir Path folder) {
+    SimCommand command = new SimCommand(Sabotage.FORGETFUL_DISK, folder);
+    System.setProperty("apex.classesFirst", "m36");
+    try {
+      assertEquals(1, run(command, "--seed", "5", "--shrink", "--shrink-runs", "1"));
+    } finally {
+      System.clearProperty("apex.classesFirst");
+    }
+    String text = out.toString();
+    assertTrue(text.contains("replay: APEX_CLASSES_FIRST=m36 ./apex scenario "), text);
+    assertTrue(text.contains("look:   APEX_CLASSES_FIRST=m36 ./apex scenario "), text);
+  }
+
+  @Test
   void whereAScenarioCanNotBeWrittenNothingIsRunForIt(@TempDir Path folder) throws IOException {
     Files.createDirectory(folder.resolve("seed-5.scenario"));
     SimCommand command = new SimCommand(Sabotage.FORGETFUL_DISK, folder);
