@@ -68,7 +68,7 @@ class ScenarioErrorsTest {
         "corrupt disk|found 'disk', expected kinds of frames: frames, pre-vote, pre-vote-answer,"
             + " vote, vote-answer, append, append-answer, heartbeat, heartbeat-answer,"
             + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
-            + " want-entries, wanted-entries, range-wanted, range-page",
+            + " want-entries, wanted-entries, range-wanted, range-page, relay",
         "name leader = 1|found 'leader', expected a name of small letters that has no other"
             + " meaning",
         "name old 1|found '1', expected '='",
@@ -83,12 +83,12 @@ class ScenarioErrorsTest {
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
             + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
-            + " want-entries, wanted-entries, range-wanted, range-page",
+            + " want-entries, wanted-entries, range-wanted, range-page, relay",
         "hold append,forward|found 'append,forward', expected kinds of frames: frames, pre-vote,"
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
             + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
-            + " want-entries, wanted-entries, range-wanted, range-page",
+            + " want-entries, wanted-entries, range-wanted, range-page, relay",
         "copy append after x|found 'x', expected a whole number from 0 to 2147483647",
         "pass append until|found 'until', expected the end of the line",
         "fault crash on 1|found the end of the line, expected 'for'",
@@ -134,7 +134,7 @@ class ScenarioErrorsTest {
             + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated,"
             + " entries-parked,"
             + " writes-wait, long-outage, damage-found, damage-repaired, repair-stuck, scrubbed,"
-            + " peer-lags, peer-too-slow, spilled, merged",
+            + " peer-lags, peer-too-slow, spilled, merged, peer-relayed",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {
