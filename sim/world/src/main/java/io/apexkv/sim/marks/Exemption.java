@@ -92,6 +92,8 @@ public enum Exemption implements Mark {
   NO_WATCH_HISTORY(
       134, "A node with little memory has refused a watch. It need not keep any history."),
   READ_ONLY_HOT_KEYS(527, "In a small or full store, the transactions of `hot-keys` only read."),
+  APPLYING_BACKLOG(
+      600, "A node has applied 50 entries during 100 flushes that `busy-loop` counts as empty."),
   OVERTAKEN_GET(
       645,
       "A scan or read-only transaction with flag 2 is answered before a GET of the same state."),

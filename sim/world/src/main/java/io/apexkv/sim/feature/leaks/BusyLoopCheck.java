@@ -1,7 +1,10 @@
 package io.apexkv.sim.feature.leaks;
 
+import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 
 /**
@@ -14,9 +17,26 @@ final class BusyLoopCheck implements WorldObserver {
   /** A job may take some flushes to change its state, which the host does not see. */
   private static final int MAX_EMPTY_FLUSHES = 100;
 
+  private final World world;
+
+  /** By node: its applied entries at the start of the current window of empty flushes. */
+  private final long[] applied;
+
+  BusyLoopCheck(World world) {
+    this.world = world;
+    applied = new long[world.size() + 1];
+  }
+
   @Override
   public void spins(SimNode node, int emptyFlushes) {
-    if (emptyFlushes > MAX_EMPTY_FLUSHES) {
+    if (emptyFlushes % MAX_EMPTY_FLUSHES != 1) {
+      return;
+    }
+    long before = applied[node.id()];
+    applied[node.id()] = appliedEntries(node);
+    boolean isApplying = applied[node.id()] - before >= MAX_EMPTY_FLUSHES / 2;
+    if (emptyFlushes > MAX_EMPTY_FLUSHES
+        && !world.exempts(Exemption.APPLYING_BACKLOG, isApplying)) {
       throw new Violation(
           NAME,
           "node "
@@ -25,5 +45,17 @@ final class BusyLoopCheck implements WorldObserver {
               + emptyFlushes
               + " flushes without input, effect or budgeted work");
     }
+  }
+
+  private long appliedEntries(SimNode node) {
+    Subject subject = node.subject();
+    if (subject == null || subject.bootId() == 0) {
+      return 0;
+    }
+    long entries = 0;
+    for (int group = subject.firstGroup(); group <= world.plan().cluster().groups(); group++) {
+      entries += subject.replica(group).appliedIndex();
+    }
+    return entries;
   }
 }

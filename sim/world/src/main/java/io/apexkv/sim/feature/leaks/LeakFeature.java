@@ -34,7 +34,7 @@ public final class LeakFeature implements Feature {
   private LeakFeature(RunContext context) {
     this.context = context;
     if (context.isOn(BusyLoopCheck.NAME)) {
-      context.world().observe(new BusyLoopCheck());
+      context.world().observe(new BusyLoopCheck(context.world()));
     }
   }
 
