@@ -195,7 +195,8 @@ def simulator(build: Surveyor) -> None:
     build.probe("scenario", "figure-7-logs")
     # A mutant that needs no faults spares 50 seeds. The first release has no such mutant, and no --features.
     mutant = "redirects-everybody" if "--features" in build.flags["sim"] else "truncates-always"
-    build.probe("mutants", f"{mutant} --ranges 1 --seeds 3 --json -")
+    # The hunt ends at its first kill, whose seed changes with the planner.
+    build.probe("mutants", f"{mutant} --ranges 1 --seeds 200 --jobs 1 --json -")
 
 
 def own_clusters(build: Surveyor) -> None:
