@@ -8,6 +8,9 @@
 (* unapplied entries, of which an election keeps any prefix. A deposed     *)
 (* leader does not notice, and continues its attempts. Messages are late   *)
 (* or lost, and all but PREPARE may arrive repeatedly.                     *)
+(*                                                                         *)
+(* Key "a" is in the coordinator's group. So an attempt may prepare only   *)
+(* "b", and then append FUSED: PREPARE, DECIDE and COMMIT in one entry.    *)
 (***************************************************************************)
 EXTENDS Integers, Sequences
 
@@ -20,13 +23,13 @@ Absent == 0
 
 VARIABLES
   term, tail, decisions, isAnswered,  \* the coordinator group and its session
-  phase, begunIn,                     \* in the memory of an attempt's leader
+  phase, begunIn, fuses,              \* in the memory of an attempt's leader
   vote, released, committed,          \* the messages that were sent
   value, intent, receipts,            \* the participants
   serial, changes, isStale            \* a serial execution, for comparison
 
 coordinator == <<term, tail, decisions, isAnswered>>
-leader == <<phase, begunIn>>
+leader == <<phase, begunIn, fuses>>
 messages == <<vote, released, committed>>
 participants == <<value, intent, receipts>>
 ghost == <<serial, changes, isStale>>
@@ -34,6 +37,7 @@ ghost == <<serial, changes, isStale>>
 Init ==
   /\ term = 1 /\ tail = <<>> /\ decisions = {} /\ isAnswered = FALSE
   /\ phase = [t \in Attempt |-> "new"] /\ begunIn = [t \in Attempt |-> 0]
+  /\ fuses = {}
   /\ vote = [t \in Attempt |-> [k \in Key |-> None]]
   /\ released = {} /\ committed = {}
   /\ value = [k \in Key |-> 1] /\ intent = [k \in Key |-> None]
@@ -48,15 +52,16 @@ Elect ==
   /\ \E n \in 0..Len(tail) : tail' = SubSeq(tail, 1, n)
   /\ UNCHANGED <<decisions, isAnswered, leader, messages, participants, ghost>>
 
-(* Any leader, also a deposed one, sends PREPARE to both participants. *)
+(* Any leader, also a deposed one, sends PREPARE to one or both keys. *)
 Begin(t) ==
   /\ phase[t] = "new" /\ \A u \in 1..(t - 1) : phase[u] # "new"
   /\ phase' = [phase EXCEPT ![t] = "preparing"]
   /\ \E n \in 1..term : begunIn' = [begunIn EXCEPT ![t] = n]
+  /\ fuses' \in {fuses, fuses \union {t}}
   /\ UNCHANGED <<coordinator, messages, participants, ghost>>
 
 Prepare(t, k) ==
-  /\ phase[t] # "new" /\ intent[k] = None
+  /\ phase[t] # "new" /\ intent[k] = None /\ (k = "b" \/ t \notin fuses)
   /\ vote[t][k] = None \/ Bug = "PrepareIsResent"
   /\ intent' = [intent EXCEPT ![k] = t]
   /\ vote' = [vote EXCEPT ![t][k] = value[k]]
@@ -67,15 +72,23 @@ AppendDecide(t) ==
   /\ IsRunning(t) \/ Bug = "DecidesInLaterTerm"
   /\ phase' = [phase EXCEPT ![t] = "deciding"]
   /\ tail' = Append(tail, <<"DECIDE", t>>)
-  /\ UNCHANGED <<term, decisions, isAnswered, begunIn, messages, participants, ghost>>
+  /\ UNCHANGED <<term, decisions, isAnswered, begunIn, fuses, messages, participants, ghost>>
 
-(* A timeout. Once DECIDE may be in the log, the leader sends no RELEASE. *)
+AppendFused(t) ==
+  /\ phase[t] = "preparing" /\ t \in fuses /\ vote[t]["a"] = None
+  /\ vote[t]["b"] # None \/ Bug = "FusesBeforeVotes"
+  /\ IsRunning(t) \/ Bug = "FusesInLaterTerm"
+  /\ phase' = [phase EXCEPT ![t] = "deciding"]
+  /\ tail' = Append(tail, <<"FUSED", t>>)
+  /\ UNCHANGED <<term, decisions, isAnswered, begunIn, fuses, messages, participants, ghost>>
+
+(* A timeout. While DECIDE or FUSED may be in the log, no RELEASE is sent. *)
 GiveUp(t) ==
   /\ phase[t] \in {"preparing", "deciding"}
   /\ phase' = [phase EXCEPT ![t] = "ended"]
   /\ released' = IF phase[t] = "preparing" \/ Bug = "ReleasesInDoubt"
                  THEN released \union {t} ELSE released
-  /\ UNCHANGED <<coordinator, begunIn, vote, committed, participants, ghost>>
+  /\ UNCHANGED <<coordinator, begunIn, fuses, vote, committed, participants, ghost>>
 
 (* A participant asks about an old record. Only the log may say "release". *)
 AppendResolve(t) ==
@@ -92,20 +105,39 @@ ResolveWithoutLog(t) ==
   /\ released' = released \union {t}
   /\ UNCHANGED <<coordinator, leader, vote, committed, participants, ghost>>
 
-(* Applying DECIDE is the serialization point. *)
+(* The serialization point of an attempt that has read these values. *)
+Decide(t, read) ==
+  /\ decisions' = decisions \union {t}
+  /\ committed' = committed \union {t}
+  /\ serial' = [k \in Key |-> serial[k] + 1]
+  /\ isStale' = (isStale \/ read # serial)
+  /\ UNCHANGED <<phase, vote, released>>
+
+CommitFused(t) ==
+  /\ Decide(t, [vote[t] EXCEPT !["a"] = value["a"]])
+  /\ value' = [value EXCEPT !["a"] = @ + 1]
+  /\ receipts' = [receipts EXCEPT !["a"] = IF Bug = "FusedHasNoReceipt" THEN @ ELSE @ \union {t}]
+  /\ UNCHANGED intent
+
+(* If its own clauses contradict its decision, FUSED is only a PREPARE. *)
+VoteFused(t) ==
+  /\ intent' = [intent EXCEPT !["a"] = t]
+  /\ vote' = [vote EXCEPT ![t]["a"] = value["a"]]
+  /\ phase' = [phase EXCEPT ![t] = IF @ = "deciding" THEN "preparing" ELSE @]
+  /\ UNCHANGED <<decisions, committed, released, value, receipts, serial, isStale>>
+
 ApplyNext ==
   /\ tail # <<>> /\ tail' = Tail(tail)
-  /\ LET t == Head(tail)[2]
+  /\ LET step == Head(tail)[1]
+         t == Head(tail)[2]
          isNew == ~isAnswered /\ (decisions = {} \/ Bug = "RetryDecidesAgain")
-     IN IF Head(tail)[1] = "DECIDE" /\ isNew
-        THEN /\ decisions' = decisions \union {t}
-             /\ committed' = committed \union {t}
-             /\ serial' = [k \in Key |-> serial[k] + 1]
-             /\ isStale' = (isStale \/ vote[t] # serial)
-             /\ UNCHANGED released
-        ELSE /\ released' = released \union ({t} \ decisions)
-             /\ UNCHANGED <<decisions, committed, serial, isStale>>
-  /\ UNCHANGED <<term, isAnswered, leader, vote, participants, changes>>
+         isFree == intent["a"] = None \/ Bug = "FusedIgnoresIntent"
+     IN IF step = "DECIDE" /\ isNew THEN Decide(t, vote[t]) /\ UNCHANGED participants
+        ELSE \/ step = "FUSED" /\ isFree /\ VoteFused(t)
+             \/ IF step = "FUSED" /\ isFree /\ isNew THEN CommitFused(t)
+                ELSE /\ released' = released \union ({t} \ decisions)
+                     /\ UNCHANGED <<decisions, phase, vote, committed, participants, serial, isStale>>
+  /\ UNCHANGED <<term, isAnswered, begunIn, fuses, changes>>
 
 Commit(t, k) ==
   /\ t \in committed /\ intent[k] = t
@@ -139,7 +171,7 @@ Expire(k) == Change(k, Absent, "LockedKeyExpires")
 Next ==
   \/ Elect \/ ApplyNext \/ Put("a") \/ Expire("b")
   \/ \E t \in Attempt :
-       \/ Begin(t) \/ AppendDecide(t) \/ GiveUp(t) \/ Complete(t)
+       \/ Begin(t) \/ AppendDecide(t) \/ AppendFused(t) \/ GiveUp(t) \/ Complete(t)
        \/ AppendResolve(t) \/ ResolveWithoutLog(t)
        \/ \E k \in Key : Prepare(t, k) \/ Commit(t, k) \/ Release(t, k)
 

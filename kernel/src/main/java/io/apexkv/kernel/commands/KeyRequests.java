@@ -243,8 +243,14 @@ public final class KeyRequests implements CommandHandler {
         routes.lead(
             request, placement.groupOf(request.keyHash), false, clauses.buffer(), offset, length);
     if (group != null) {
-      coordinator.begin(request, group, TxnDecision.Command.SESSIONLESS, clauses);
+      beginTwoPhase(request, group, TxnDecision.Command.SESSIONLESS, clauses);
     }
+  }
+
+  private void beginTwoPhase(
+      Request request, GroupService group, TxnDecision.Command command, Clauses clauses) {
+    coordinator.begin(
+        request, group, command, clauses, maps.map().allows(FeatureGate.FUSED_COMMIT));
   }
 
   private void countKeys(Request request, ByteBuffer frame, int offset, int length) {
@@ -287,7 +293,7 @@ public final class KeyRequests implements CommandHandler {
       proposal.set(EntryCodec.COMMAND, frame, entry, offset + length - entry);
       group.writes().add(request, proposal, growthOfOperation().andSession(sessionBytes));
     } else if (spansPartitions) {
-      coordinator.begin(
+      beginTwoPhase(
           request, group, new TxnDecision.Command(session, number, lowest), transaction.clauses());
     } else if (!answers.refuses(request, transaction.bound(group.state().engine(), true))
         && !answers.refuses(

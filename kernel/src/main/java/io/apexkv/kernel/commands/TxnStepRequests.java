@@ -24,8 +24,8 @@ import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 
 /**
- * Admits the steps of two-phase commit to a leader's log. Only PREPARE and DECIDE need free memory.
- * The others count as deletions, so that a full node still unlocks keys.
+ * Admits the steps of two-phase commit to a leader's log. Only PREPARE, DECIDE and FUSED need free
+ * memory. The others count as deletions, so that a full node still unlocks keys.
  */
 public final class TxnStepRequests implements CommandHandler {
 
@@ -69,14 +69,22 @@ public final class TxnStepRequests implements CommandHandler {
     if (step == TxnStep.COMPLETE || step == TxnStep.RELEASE || step == TxnStep.RESOLVE) {
       proposal.markAsCleanup(); // a backup's cut need not wait for these
     }
-    if (step == TxnStep.PREPARE) {
-      if (prepare(request, group, frame, entry)) {
+    if ((step == TxnStep.DECIDE || step == TxnStep.FUSED) && !isRunning) {
+      answers.error(request, "NO_LEADER: the attempt has ended");
+    } else if (TxnStep.hasClauses(frame, entry)) {
+      int decisionBytes = TxnStep.proposalBytes(frame, entry) - Integer.BYTES;
+      int decision = offset + length - decisionBytes;
+      if (prepare(request, group, frame, entry)
+          && (step == TxnStep.PREPARE
+              || addDecision(request, group, frame, decision, decisionBytes))
+          && append(request, group, growth)) {
         group.locks().appended(KeySet.ofFrame(frame, offset, length));
       }
-    } else if (step == TxnStep.DECIDE && !isRunning) {
-      answers.error(request, "NO_LEADER: the attempt has ended");
     } else if (step == TxnStep.DECIDE) {
-      decide(request, group, TxnDecision.decode(frame, entry + TxnStep.BODY, bodyBytes));
+      growth.none();
+      if (addDecision(request, group, frame, entry + TxnStep.BODY, bodyBytes)) {
+        append(request, group, growth);
+      }
     } else if (step == TxnStep.RESOLVE && isRunning) {
       answers.empty(request, ClientAnswer.OK);
     } else {
@@ -93,9 +101,8 @@ public final class TxnStepRequests implements CommandHandler {
       return false;
     }
     return switch (TxnStep.step(frame, entry)) {
-      case TxnStep.PREPARE ->
-          part.parse(frame, entry + TxnStep.BODY, bodyBytes) == null
-              && !part.clauses().needsOnePartition();
+      case TxnStep.PREPARE -> parseClauses(frame, entry, bodyBytes);
+      case TxnStep.FUSED -> request.origin == -node && parseClauses(frame, entry, bodyBytes);
       case TxnStep.DECIDE, TxnStep.COMPLETE -> request.origin == -node;
       case TxnStep.COMMIT -> bodyBytes == 1;
       case TxnStep.RELEASE, TxnStep.RESOLVE -> bodyBytes == 0;
@@ -103,6 +110,14 @@ public final class TxnStepRequests implements CommandHandler {
     };
   }
 
+  private boolean parseClauses(ByteBuffer frame, int entry, int bodyBytes) {
+    int proposalBytes = TxnStep.proposalBytes(frame, entry);
+    String problem = part.parse(frame, entry + TxnStep.BODY, bodyBytes - proposalBytes);
+    part.attach(proposalBytes);
+    return problem == null && !part.clauses().needsOnePartition();
+  }
+
+  /** Sets the proposal and the growth of the parsed clauses, or answers with an error. */
   private boolean prepare(Request request, GroupService group, ByteBuffer frame, int entry) {
     Engine engine = group.state().engine();
     if (part.intentBytes() > maxValueBytes) {
@@ -124,33 +139,30 @@ public final class TxnStepRequests implements CommandHandler {
     int intentBytes = Items.bytes(HiddenKeys.BYTES, part.intentBytes());
     // A read leaves nothing behind, so it works in a full memory.
     MemoryDemand.Kind kind = part.clauses().isReadOnly() ? MemoryDemand.Kind.UPKEEP : growth.kind();
-    return append(
-        request,
-        group,
-        growth.set(
-            kind,
-            Math.max(growth.bytes(), intentBytes),
-            Math.max(growth.slotBytes(), intentBytes)));
+    growth.set(
+        kind, Math.max(growth.bytes(), intentBytes), Math.max(growth.slotBytes(), intentBytes));
+    return true;
   }
 
-  private void decide(Request request, GroupService group, TxnDecision decision) {
+  /** Adds what a decision's session will keep to the growth, or answers with an error. */
+  private boolean addDecision(
+      Request request, GroupService group, ByteBuffer frame, int offset, int length) {
+    TxnDecision decision = TxnDecision.decode(frame, offset, length);
     long session = decision.command().session();
     long number = decision.command().number();
     long lowest = decision.command().lowestUnanswered();
     int slotBytes = session == 0 ? 0 : KeptResults.slotBytes(decision.resultBytes());
     growth.set(
-        slotBytes == 0 ? MemoryDemand.Kind.UPKEEP : MemoryDemand.Kind.VALUE, slotBytes, slotBytes);
-    if (session == 0
+        slotBytes == 0 ? growth.kind() : MemoryDemand.Kind.VALUE,
+        growth.bytes() + slotBytes,
+        Math.max(growth.slotBytes(), slotBytes));
+    growth.andSession(group.state().sessions().growthBytes(session, number, lowest));
+    return session == 0
         || !answers.refuses(
             request,
             group
                 .newSessions()
-                .resultsRejectionReason(session, number, lowest, decision.resultBytes()))) {
-      append(
-          request,
-          group,
-          growth.andSession(group.state().sessions().growthBytes(session, number, lowest)));
-    }
+                .resultsRejectionReason(session, number, lowest, decision.resultBytes()));
   }
 
   private boolean append(Request request, GroupService group, MemoryDemand demand) {

@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ScanRange;
+import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +41,11 @@ public record KeySet(List<ByteBuffer> keys, @Nullable KeySpan span) {
           ClientCommand.CAS ->
           ofKey(buffer, offset + Integer.BYTES, buffer.getInt(offset));
       case ClientCommand.TXN, ClientCommand.READ_TXN -> ofClauses(buffer, offset, length);
-      case ClientCommand.COMMAND, ClientCommand.TXN_STEP ->
-          ofCommand(buffer, offset + Long.BYTES, length - Long.BYTES - LogEntry.OPERATION_PARTS);
+      case ClientCommand.COMMAND, ClientCommand.TXN_STEP -> {
+        int head = offset + Long.BYTES;
+        int proposal = command == ClientCommand.TXN_STEP ? TxnStep.proposalBytes(buffer, head) : 0;
+        yield ofCommand(buffer, head, length - Long.BYTES - LogEntry.OPERATION_PARTS - proposal);
+      }
       case ClientCommand.SCAN -> ofScan(buffer, offset, length);
       case ClientCommand.LONG_TXN, ClientCommand.COUNT_KEYS -> ALL;
       default -> NONE;

@@ -71,7 +71,7 @@ public final class LogEntry {
   static boolean hasClauses(ByteBuffer payload, int offset) {
     int code = operation(payload, offset);
     return code == ClientCommand.TXN
-        || (code == ClientCommand.TXN_STEP && TxnStep.step(payload, offset) == TxnStep.PREPARE);
+        || (code == ClientCommand.TXN_STEP && TxnStep.hasClauses(payload, offset));
   }
 
   public static int window(ByteBuffer payload, int offset) {
@@ -118,13 +118,18 @@ public final class LogEntry {
   }
 
   private static int levelOf(ByteBuffer entries, int at) {
+    int kind = EntryCodec.kind(entries, at);
+    int payload = at + EntryCodec.HEADER_BYTES;
+    if (kind == EntryCodec.COMMAND
+        && isTxnStep(entries, payload)
+        && TxnStep.step(entries, payload) == TxnStep.FUSED) {
+      return ClusterLevel.FOUR;
+    }
     if (DueKeys.hasHorizon(entries, at)
-        || EntryCodec.kind(entries, at) == EntryCodec.SALVAGE
+        || kind == EntryCodec.SALVAGE
         || (EntryCodec.flags(entries, at) & EntryCodec.NEEDS_SYNC) != 0) {
       return ClusterLevel.THREE;
     }
-    int kind = EntryCodec.kind(entries, at);
-    int payload = at + EntryCodec.HEADER_BYTES;
     if (kind == EntryCodec.COMMAND
         && operation(entries, payload) == ClientCommand.HISTORY_WRITE
         && RevisionRequest.needsLevel3(entries, payload + OPERATION_PARTS)) {

@@ -271,8 +271,9 @@ public final class StateMachine implements EntryMachine {
       return Outcome.READY; // it cannot wait, because the COMMIT is behind it
     }
     if (isStep) {
+      long millis = EntryCodec.logTimeMillis(buffer, entry);
       boolean isReady =
-          txnSteps.prepare(index, versions.at(index), payloadOf(buffer, entry), snapshot);
+          txnSteps.prepare(index, versions.at(index), millis, payloadOf(buffer, entry), snapshot);
       ticket = txnSteps.ticket();
       return isReady ? Outcome.READY : Outcome.WAITS;
     }

@@ -30,7 +30,7 @@ import java.nio.ByteBuffer;
  * for each of its keys, so that a log of renewals takes no longer to read again than any other.
  *
  * <pre>
- *   the head of a COMMAND · clauses · zeros
+ *   the head of a COMMAND · clauses · attachment · zeros
  *   for each clause, the last one first: the bound of its key's value after it, u32
  *   the bound of the results u32 · bytes of the clauses u32
  * </pre>
@@ -64,6 +64,7 @@ public final class TransactionEntry {
   private ByteBuffer payload = ByteBuffer.allocate(0);
   private int clausesOffset;
   private int clausesBytes;
+  private int attachmentBytes;
   private int resultsBound;
 
   /** The work that a RENEW would do now. */
@@ -117,6 +118,7 @@ public final class TransactionEntry {
   public @Nullable String parse(ByteBuffer frame, int offset, int length) {
     clausesOffset = offset;
     clausesBytes = length;
+    attachmentBytes = 0;
     String refusal = clauses.parse(frame, offset, length, maxValueBytes);
     if (refusal != null) {
       return refusal;
@@ -130,6 +132,11 @@ public final class TransactionEntry {
           + "; split it";
     }
     return null;
+  }
+
+  /** Copies so many bytes that follow the parsed clauses into the entry too. */
+  public void attach(int bytes) {
+    attachmentBytes = bytes;
   }
 
   /** The most bytes that the results of the transaction may have, after {@link #bound}. */
@@ -148,7 +155,11 @@ public final class TransactionEntry {
   }
 
   private int unpaddedBytes() {
-    return LogEntry.OPERATION_PARTS + clausesBytes + 4 * clauses.count() + LAST_FIELDS_BYTES;
+    return LogEntry.OPERATION_PARTS + bodyBytes() + 4 * clauses.count() + LAST_FIELDS_BYTES;
+  }
+
+  private int bodyBytes() {
+    return clausesBytes + attachmentBytes;
   }
 
   /** No entry is longer than the longest compare-and-set, for which all buffers are made. */
@@ -335,7 +346,7 @@ public final class TransactionEntry {
       payload = ByteBuffer.allocate(Math.min(2 * end, mostPayloadBytes()));
     }
     Bytes.copy(head, offset, payload, 0, LogEntry.OPERATION_PARTS);
-    Bytes.copy(clauses.buffer(), clausesOffset, payload, LogEntry.OPERATION_PARTS, clausesBytes);
+    Bytes.copy(clauses.buffer(), clausesOffset, payload, LogEntry.OPERATION_PARTS, bodyBytes());
     for (int i = 0; i < clauses.count(); i++) {
       payload.putInt(boundAt(end, i), bounds[i]);
     }
@@ -344,6 +355,6 @@ public final class TransactionEntry {
     int zeros = Math.clamp(paddedBytes, end, mostPayloadBytes()) - end;
     proposal
         .set(EntryCodec.COMMAND, payload, 0, end)
-        .pad(LogEntry.OPERATION_PARTS + clausesBytes, zeros);
+        .pad(LogEntry.OPERATION_PARTS + bodyBytes(), zeros);
   }
 }

@@ -40,7 +40,7 @@ public final class TxnRecords {
   static final int PART = 1;
   static final int DECISION = 2;
 
-  /** No log time begins with these bytes. */
+  /** No log time or vote begins with these bytes. */
   private static final int RECEIPT_TAG = Integer.MIN_VALUE;
 
   /** A participant's intent, or its receipt, which has no keys. */
@@ -128,12 +128,21 @@ public final class TxnRecords {
     return value == null || value.getInt(0) == RECEIPT_TAG ? null : value;
   }
 
-  /** Unlocks an attempt's keys, and replaces its intent. Returns the receipt. */
-  ByteBuffer putReceipt(long id, ByteBuffer results, int length, long version) {
-    Part intent = Objects.requireNonNull(parts.get(id));
-    locks.unlock(intent.keys);
+  /** The RESULTS in a receipt; null if the buffer is a vote. */
+  public static @Nullable ByteBuffer resultsOf(ByteBuffer receipt) {
+    return receipt.getInt(0) == RECEIPT_TAG
+        ? receipt.slice(RECEIPT_HEAD_BYTES, receipt.capacity() - RECEIPT_HEAD_BYTES)
+        : null;
+  }
+
+  /** Stores a receipt, and returns it. It replaces the attempt's intent, and unlocks its keys. */
+  ByteBuffer putReceipt(long id, long coordinator, ByteBuffer results, int length, long version) {
+    Part intent = parts.get(id);
+    if (intent != null) {
+      locks.unlock(intent.keys);
+    }
     ByteBuffer value = ByteBuffer.allocate(RECEIPT_HEAD_BYTES + length);
-    value.putInt(RECEIPT_TAG).putInt((int) intent.coordinator);
+    value.putInt(RECEIPT_TAG).putInt((int) coordinator);
     put(PART, id, value.put(RECEIPT_HEAD_BYTES, results, 0, length), version);
     return value;
   }

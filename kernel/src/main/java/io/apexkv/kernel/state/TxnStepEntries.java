@@ -1,5 +1,6 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.Engine;
@@ -31,6 +32,9 @@ final class TxnStepEntries {
   /** Whether the prepared entry is a COMMIT that has found its intent. */
   private boolean hasIntent;
 
+  /** Whether the prepared entry is a FUSED step whose draft agrees with its decision. */
+  private boolean commitsFused;
+
   TxnStepEntries(
       Engine engine,
       SessionTable sessions,
@@ -51,13 +55,25 @@ final class TxnStepEntries {
   }
 
   /** As {@link EntryMachine#prepare}; false if the entry has to wait. */
-  boolean prepare(long index, long version, ByteBuffer payload, WriteBackpressure snapshot) {
+  boolean prepare(
+      long index,
+      long version,
+      long logTimeMillis,
+      ByteBuffer payload,
+      WriteBackpressure snapshot) {
     long id = TxnStep.id(payload, 0);
     int step = TxnStep.step(payload, 0);
     ticket =
-        step == TxnStep.PREPARE
+        TxnStep.hasClauses(payload, 0)
             ? transactions.prefetch(index, payload, 0, payload.capacity())
             : Engine.READY;
+    commitsFused =
+        step == TxnStep.FUSED
+            && ticket == Engine.READY
+            && draftProposal(version, logTimeMillis, proposalOf(payload));
+    if (commitsFused && !transactions.giveToSnapshot(snapshot)) {
+      return false;
+    }
     ByteBuffer intent = step == TxnStep.COMMIT ? records.intent(id) : null;
     hasIntent = intent != null;
     if (intent != null && !ResultCodes.isAbort(payload.get(TxnStep.BODY))) {
@@ -80,8 +96,10 @@ final class TxnStepEntries {
     ByteBuffer body = payload.slice(TxnStep.BODY, payload.capacity() - TxnStep.BODY);
     return switch (TxnStep.step(payload, 0)) {
       case TxnStep.PREPARE -> vote(id, version, payload);
+      case TxnStep.FUSED ->
+          commitsFused ? commitFused(id, version, payload) : vote(id, version, payload);
       case TxnStep.DECIDE -> decide(id, version, body);
-      case TxnStep.COMMIT -> commit(id, version, body.get(0));
+      case TxnStep.COMMIT -> commit(id, version, payload);
       case TxnStep.COMPLETE -> complete(id, body);
       case TxnStep.RELEASE -> {
         records.removePart(id);
@@ -108,9 +126,7 @@ final class TxnStepEntries {
     }
     Clauses clauses = draft.clauses();
     for (int i = 0; i < clauses.count(); i++) {
-      if (engine.get(
-              draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i), item)
-          && item.expiresAtMillis() > nowMillis) {
+      if (findLive(i, nowMillis)) {
         if (item.lease() != Items.NO_LEASE) {
           return Outcome.REFUSED; // its lease could end without naming the key
         }
@@ -122,6 +138,63 @@ final class TxnStepEntries {
     records.put(TxnRecords.PART, id, intent.putLong(nowMillis).putLong(expiryMillis), version);
     workspace.results = vote;
     return Outcome.RESULTS;
+  }
+
+  /** Points {@link #item} at the stored item of a drafted clause; false if it has none. */
+  private boolean findLive(int clause, long nowMillis) {
+    Clauses clauses = draft.clauses();
+    int key = clauses.keyOffset(clause);
+    return engine.get(draft.hash(clause), clauses.buffer(), key, clauses.keyLength(clause), item)
+        && item.expiresAtMillis() > nowMillis;
+  }
+
+  private static ByteBuffer proposalOf(ByteBuffer payload) {
+    int clausesBytes = TransactionEntry.clausesBytes(payload, payload.capacity());
+    return payload.slice(TxnStep.BODY + clausesBytes, TxnStep.proposalBytes(payload, 0));
+  }
+
+  private static ByteBuffer decisionOf(ByteBuffer proposal) {
+    return proposal.slice(Integer.BYTES, proposal.capacity() - Integer.BYTES);
+  }
+
+  /** Drafts the proposed branch; false if a vote could lead to another decision. */
+  private boolean draftProposal(long version, long nowMillis, ByteBuffer proposal) {
+    ByteBuffer decision = decisionOf(proposal);
+    int status = TxnDecision.decode(decision, 0, decision.capacity()).status();
+    evaluate(Clauses.IF, version, nowMillis);
+    int own = draft.results().get(0);
+    if (draft.isOutgrown()
+        || ResultCodes.isAbort(own)
+        || (status == ResultCodes.THEN_RAN && own == ResultCodes.ELSE_RAN)) {
+      return false;
+    }
+    for (int i = 0; i < draft.clauses().count(); i++) {
+      if (findLive(i, nowMillis) && item.lease() != Items.NO_LEASE) {
+        return false;
+      }
+    }
+    evaluate(ResultCodes.branchOf(status), version, nowMillis);
+    return !draft.isOutgrown()
+        && draft.results().get(0) == status
+        && draft.resultsLength() <= proposal.getInt(0);
+  }
+
+  /** If the session rejects the decision, nothing changes. */
+  private Outcome commitFused(long id, long version, ByteBuffer payload) {
+    Outcome outcome = decide(id, version, decisionOf(proposalOf(payload)));
+    if (outcome != Outcome.OK) {
+      return outcome;
+    }
+    Outcome committed = transactions.commit();
+    Check.that(committed == Outcome.RESULTS, "a fused draft is within its bounds");
+    ByteBuffer receipt = putReceipt(id, version, payload, draft.resultsLength());
+    workspace.results = receipt.position(receipt.capacity());
+    return Outcome.RESULTS;
+  }
+
+  private ByteBuffer putReceipt(long id, long version, ByteBuffer payload, int resultsLength) {
+    long coordinator = TxnStep.coordinator(payload, 0);
+    return records.putReceipt(id, coordinator, draft.results(), resultsLength, version);
   }
 
   private void evaluate(int section, long version, long logTimeMillis) {
@@ -154,12 +227,12 @@ final class TxnStepEntries {
     return Outcome.OK;
   }
 
-  private Outcome commit(long id, long version, int status) {
+  private Outcome commit(long id, long version, ByteBuffer payload) {
+    int status = payload.get(TxnStep.BODY);
     ByteBuffer receipt;
     if (hasIntent) {
       boolean hasRun = !ResultCodes.isAbort(status) && transactions.commit() == Outcome.RESULTS;
-      receipt =
-          records.putReceipt(id, draft.results(), hasRun ? draft.resultsLength() : 0, version);
+      receipt = putReceipt(id, version, payload, hasRun ? draft.resultsLength() : 0);
     } else {
       receipt = records.getPart(id);
     }

@@ -31,7 +31,14 @@ final class CommitPhase implements PendingTxn.Phase {
   /** Null until all receipts are in, and if one was lost. */
   private @Nullable ByteBuffer results;
 
-  CommitPhase(TxnCoordinator coordinator, PendingTxn txn, TxnDecision decision) {
+  /**
+   * @param ownReceipt the coordinator's results, if a fused step has committed its part
+   */
+  CommitPhase(
+      TxnCoordinator coordinator,
+      PendingTxn txn,
+      TxnDecision decision,
+      @Nullable ByteBuffer ownReceipt) {
     Check.that(txn.mayCommit, "COMMIT follows DECIDE");
     this.coordinator = coordinator;
     this.txn = txn;
@@ -40,7 +47,12 @@ final class CommitPhase implements PendingTxn.Phase {
     receipts = new ByteBuffer[decision.groups().length];
     for (int i = 0; i < receipts.length; i++) {
       int participant = i;
-      unsent.add(() -> commit(participant));
+      if (ownReceipt != null && decision.groups()[i] == txn.group) {
+        receipts[i] = ownReceipt;
+        receiptCount++;
+      } else {
+        unsent.add(() -> commit(participant));
+      }
     }
   }
 

@@ -42,8 +42,11 @@ final class PendingTxn {
 
   Phase phase = () -> {};
 
-  /** Whether DECIDE was sent. */
+  /** Whether DECIDE was sent, or FUSED was sent and may have decided. */
   boolean mayCommit;
+
+  /** Whether the next attempt may use FUSED. Only the first one does. */
+  boolean mayFuse;
 
   long reservedBytes;
 

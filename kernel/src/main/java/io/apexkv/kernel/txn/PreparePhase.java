@@ -1,6 +1,8 @@
 package io.apexkv.kernel.txn;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.state.TxnRecords;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.txn.StepCalls.Reply;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -18,6 +20,9 @@ import java.util.function.Consumer;
  * <p>Participants are prepared in ascending batches. A batch ends at the next participant where the
  * transaction has had a conflict. Only that PREPARE queues for locked keys; the others fail. So
  * there is no deadlock, and each conflict removes one cause of aborts.
+ *
+ * <p>An uncontended first attempt prepares the coordinator last, with {@link TxnStep#FUSED}. That
+ * breaks the ascending order, so none of its steps queues.
  */
 final class PreparePhase implements PendingTxn.Phase {
 
@@ -27,15 +32,19 @@ final class PreparePhase implements PendingTxn.Phase {
   private final TxnPlan plan;
   private final long id;
   private final ByteBuffer[] votes;
+  private final boolean fuses;
 
   private boolean isAborted;
   private int voteCount;
   private int sentCount;
 
-  /** Only after a new conflict. Other failures would repeat, so they wait for a tick. */
+  /**
+   * Only after a new conflict or a fused step. Other failures would repeat, so they wait for a
+   * tick.
+   */
   private boolean retriesAtOnce;
 
-  /** Whether DECIDE was sent, and is not known to have failed. */
+  /** Whether DECIDE or FUSED was sent, and is not known to have failed. */
   private boolean mayBeDecided;
 
   PreparePhase(TxnCoordinator coordinator, PendingTxn txn, TxnPlan plan) {
@@ -45,6 +54,8 @@ final class PreparePhase implements PendingTxn.Phase {
     calls = coordinator.calls;
     id = txn.id;
     votes = new ByteBuffer[plan.groups.length];
+    fuses = txn.mayFuse && txn.contended.isEmpty();
+    txn.mayFuse = false;
   }
 
   @Override
@@ -56,6 +67,17 @@ final class PreparePhase implements PendingTxn.Phase {
 
   void prepareNextBatch() {
     Check.that(sentCount == voteCount, "queued locks are taken in ascending order");
+    if (fuses && sentCount == 0) {
+      for (; sentCount < votes.length - 1; sentCount++) {
+        prepare(sentCount < plan.coordinator ? sentCount : sentCount + 1);
+      }
+      return;
+    }
+    if (fuses) {
+      sentCount++;
+      fuse();
+      return;
+    }
     int contended = txn.contended.nextSetBit(sentCount);
     int end = contended < 0 ? votes.length : contended + 1;
     while (sentCount < end) {
@@ -71,6 +93,48 @@ final class PreparePhase implements PendingTxn.Phase {
       TxnStep.markHasLocks(frame);
     }
     send(queues ? TxnStep.waiting(frame) : frame, reply -> voted(participant, reply));
+  }
+
+  private void fuse() {
+    if (!txn.isLedHere()) {
+      fail(TxnCoordinator.NOT_RUN);
+      return;
+    }
+    TxnDecision decision = plan.propose(txn.command, votes);
+    if (ResultCodes.isAbort(decision.status())
+        || coordinator.reserveResults(txn, decision) != null) {
+      prepare(plan.coordinator); // the error depends on its vote
+      return;
+    }
+    ByteBuffer frame =
+        TxnStep.fused(
+            txn.group, id, plan.parts[plan.coordinator], plan.coordinatorResultBytes, decision);
+    TxnStep.markHasLocks(frame);
+    txn.mayCommit = true;
+    mayBeDecided = true;
+    send(frame, reply -> fused(decision, reply));
+  }
+
+  private void fused(TxnDecision decision, Reply reply) {
+    boolean hasRun = reply.code() == ClientAnswer.RESULTS;
+    ByteBuffer receipt = hasRun ? TxnRecords.resultsOf(reply.payload()) : null;
+    if (receipt != null) {
+      txn.leaveQueues();
+      beginCommit(decision, receipt);
+      return;
+    }
+    if (reply.isInDoubt() || reply.code() == ClientAnswer.CAS_FAILED) {
+      decided(decision, reply);
+      return;
+    }
+    txn.mayCommit = false;
+    mayBeDecided = false;
+    if (hasRun || ErrorCause.TXN_CONFLICT.matches(reply.error())) {
+      voted(plan.coordinator, reply);
+    } else {
+      retriesAtOnce = true; // separate steps may need less memory
+      retry();
+    }
   }
 
   private void release(int participant) {
@@ -137,9 +201,7 @@ final class PreparePhase implements PendingTxn.Phase {
   private void decided(TxnDecision decision, Reply reply) {
     mayBeDecided = reply.code() == ClientAnswer.OK || reply.isInDoubt();
     if (reply.code() == ClientAnswer.OK) {
-      coordinator.committed += ResultCodes.isAbort(decision.status()) ? 0 : 1;
-      txn.phase = new CommitPhase(coordinator, txn, decision);
-      txn.phase.tick();
+      beginCommit(decision, null);
     } else if (reply.isInDoubt()) {
       coordinator.end(txn, TxnCoordinator.IN_DOUBT); // recovery commits or releases it
     } else if (reply.code() == ClientAnswer.CAS_FAILED) {
@@ -149,13 +211,23 @@ final class PreparePhase implements PendingTxn.Phase {
     }
   }
 
+  private void beginCommit(TxnDecision decision, @Nullable ByteBuffer ownReceipt) {
+    coordinator.committed += ResultCodes.isAbort(decision.status()) ? 0 : 1;
+    txn.phase = new CommitPhase(coordinator, txn, decision, ownReceipt);
+    txn.phase.tick();
+  }
+
   private void retryOrFail(String error) {
     boolean isConflict = ErrorCause.TXN_CONFLICT.matches(error);
     coordinator.conflicts += isConflict ? 1 : 0;
     if (!isConflict && !ErrorCause.VALUES_GREW.matches(error) && !isLeaderChange(error)) {
       fail(error);
-      return;
+    } else {
+      retry();
     }
+  }
+
+  private void retry() {
     abort();
     txn.phase = new QueuePhase(coordinator, txn, plan);
   }

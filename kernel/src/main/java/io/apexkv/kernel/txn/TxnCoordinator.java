@@ -79,9 +79,17 @@ public final class TxnCoordinator {
     placement = config.placement();
   }
 
-  /** Runs a client's transaction, whose first key is in a group that this node leads. */
+  /**
+   * Runs a client's transaction, whose first key is in a group that this node leads.
+   *
+   * @param mayFuse whether the cluster's level allows fused steps
+   */
   public void begin(
-      Request request, GroupService group, TxnDecision.Command command, Clauses clauses) {
+      Request request,
+      GroupService group,
+      TxnDecision.Command command,
+      Clauses clauses,
+      boolean mayFuse) {
     PendingTxn earlier = byCommand.get(command.hash());
     if (earlier != null
         && earlier.command.session() == command.session()
@@ -97,6 +105,7 @@ public final class TxnCoordinator {
       return;
     }
     addWaiter(txn, request);
+    txn.mayFuse = mayFuse;
     txn.phase = new QueuePhase(this, txn, plan);
     txn.phase.tick();
   }
@@ -108,7 +117,7 @@ public final class TxnCoordinator {
     if (!byAttempt.containsKey(id) && reserve(txn, bytes, MAX_BYTES)) {
       register(txn, id);
       txn.mayCommit = true;
-      txn.phase = new CommitPhase(this, txn, decision);
+      txn.phase = new CommitPhase(this, txn, decision, null);
       txn.phase.tick();
     }
   }

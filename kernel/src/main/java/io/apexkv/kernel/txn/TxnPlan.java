@@ -1,5 +1,6 @@
 package io.apexkv.kernel.txn;
 
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -15,6 +16,9 @@ import java.util.TreeMap;
 /** A transaction's clauses, split by partition. It combines the votes as one partition would. */
 final class TxnPlan {
 
+  /** What a fused commit allows for the result of a GET. A longer one costs another commit. */
+  private static final int FUSED_GET_BYTES = 4096;
+
   /** The participants, ascending. Arrays "by participant" have this order. */
   final long[] groups;
 
@@ -25,6 +29,12 @@ final class TxnPlan {
   private final byte[] owners;
   private final byte[] positions;
   private final byte[] sections;
+
+  /** The participant that has the first key. */
+  final int coordinator;
+
+  /** A guess at the size of that participant's results, in the longer branch. */
+  final int coordinatorResultBytes;
 
   TxnPlan(Clauses clauses, Placement placement) {
     int count = clauses.count();
@@ -49,6 +59,15 @@ final class TxnPlan {
         owners[clause] = (byte) owner;
       }
     }
+    coordinator = owners[0];
+    int[] bytes = new int[Clauses.ELSE + 1];
+    for (int i = 0; i < count; i++) {
+      if (owners[i] == coordinator) {
+        bytes[sections[i]] +=
+            clauses.kind(i) == ClauseKind.GET ? FUSED_GET_BYTES : ResultCodes.NUMBER_BYTES;
+      }
+    }
+    coordinatorResultBytes = 1 + Math.max(bytes[Clauses.THEN], bytes[Clauses.ELSE]);
   }
 
   static ByteBuffer copy(Clauses clauses, List<Integer> chosen) {
@@ -68,6 +87,17 @@ final class TxnPlan {
 
   private static int bytesOf(Clauses clauses, int clause) {
     return Clauses.FIXED_BYTES + clauses.keyLength(clause) + clauses.valueLength(clause);
+  }
+
+  /** The decision if the coordinator, whose vote is missing, has no objection. */
+  TxnDecision propose(TxnDecision.Command command, ByteBuffer[] votes) {
+    ByteBuffer assent = ByteBuffer.allocate(3 * TxnStep.VOTE_ROW_BYTES);
+    while (assent.hasRemaining()) {
+      assent.put((byte) ResultCodes.THEN_RAN).put((byte) 0).putInt(coordinatorResultBytes);
+    }
+    ByteBuffer[] all = votes.clone();
+    all[coordinator] = assent;
+    return decide(command, all);
   }
 
   /** Chooses the branch. The first clause that fails, among guards and that branch, aborts all. */

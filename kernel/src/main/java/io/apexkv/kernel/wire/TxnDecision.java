@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * The outcome of a cross-partition transaction, with all that a later leader needs to finish it.
  *
  * @param status the branch to run, or why none runs: see {@link ResultCodes}
- * @param resultBytes the size of the merged results
+ * @param resultBytes at least the size of the merged results
  * @param groups the participants, ascending
  * @param owners for each operation of the branch, its participant's position in {@code groups}
  */

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * group, the payload of a log entry. Its head has the layout of a command without a session.
  *
  * <pre>
- *   group u64 · zero u64 · id u64 · coordinator u32 · step u8 · waits u8 · zero u16 · TXN_STEP u8 · body
+ *   group u64 · zero u64 · id u64 · coordinator u32 · step u8 · waits u8 · proposal bytes u16 · TXN_STEP u8 · body
  * </pre>
  */
 public final class TxnStep {
@@ -30,6 +30,14 @@ public final class TxnStep {
   /** To the coordinator: OK if the attempt is running or decided, else NOT_FOUND. */
   public static final int RESOLVE = 6;
 
+  /**
+   * To the coordinator, instead of its PREPARE, after all other participants have voted. The
+   * clauses are followed by a proposal: the bound of their results u32 · {@link TxnDecision}. If
+   * the clauses agree with it, this entry is also DECIDE and the coordinator's COMMIT, and returns
+   * the receipt. Otherwise it is only a PREPARE.
+   */
+  public static final int FUSED = 7;
+
   /** Where the entry's payload begins in a frame. */
   public static final int ENTRY = ClientFrame.HEADER_BYTES + Long.BYTES;
 
@@ -43,6 +51,7 @@ public final class TxnStep {
   private static final int COORDINATOR = 16;
   private static final int STEP = 20;
   private static final int WAITS = 21;
+  private static final int PROPOSAL_BYTES = 22;
 
   /** A flag of the frame's header, which older releases ignore. */
   private static final int FLAG_HAS_LOCKS = 1;
@@ -58,6 +67,27 @@ public final class TxnStep {
     frame.putInt(ENTRY + COORDINATOR, (int) coordinator).put(ENTRY + STEP, (byte) step);
     frame.put(ENTRY + BODY - 1, (byte) ClientCommand.TXN_STEP);
     return frame.put(ENTRY + BODY, body, 0, body.capacity());
+  }
+
+  /** The frame of a {@link #FUSED} step, whose clauses may return so many bytes. */
+  public static ByteBuffer fused(
+      long group, long id, ByteBuffer clauses, int resultsBound, TxnDecision decision) {
+    ByteBuffer encoded = decision.encode();
+    int proposalBytes = Integer.BYTES + encoded.capacity();
+    ByteBuffer body = ByteBuffer.allocate(clauses.capacity() + proposalBytes);
+    body.put(clauses.slice(0, clauses.capacity())).putInt(resultsBound).put(encoded.flip());
+    return frame(FUSED, group, group, id, body)
+        .putShort(ENTRY + PROPOSAL_BYTES, (short) proposalBytes);
+  }
+
+  /** The bytes that follow the clauses of a {@link #FUSED} step; 0 for other steps. */
+  public static int proposalBytes(ByteBuffer buffer, int entry) {
+    return step(buffer, entry) == FUSED ? buffer.getChar(entry + PROPOSAL_BYTES) : 0;
+  }
+
+  /** Whether a step's body begins with clauses, whose keys it may lock. */
+  public static boolean hasClauses(ByteBuffer buffer, int entry) {
+    return step(buffer, entry) == PREPARE || step(buffer, entry) == FUSED;
   }
 
   /** Lets a PREPARE wait for locked keys, instead of failing. */

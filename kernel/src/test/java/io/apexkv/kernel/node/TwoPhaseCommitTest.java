@@ -33,10 +33,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Cross-partition transactions. In their text, $2 stands for a key of group 2. */
+/**
+ * Cross-partition transactions, with separate and with fused steps. In their text, $2 stands for a
+ * key of group 2.
+ */
+@ParameterizedClass
+@ValueSource(ints = {3, 4})
 final class TwoPhaseCommitTest {
 
   private static final Pattern KEY = Pattern.compile("\\$(\\d)");
@@ -44,9 +50,19 @@ final class TwoPhaseCommitTest {
   private final MiniCluster cluster = new MiniCluster(3, 3);
   private final MiniOperator operator = new MiniOperator(cluster);
 
+  private final int level;
+
+  /** The coordinator's entries up to the commit point, without a conflict. */
+  private final int entriesToDecide;
+
+  TwoPhaseCommitTest(int level) {
+    this.level = level;
+    entriesToDecide = level == 3 ? 2 : 1;
+  }
+
   @BeforeEach
   void enable() {
-    cluster.raiseLevel(3);
+    cluster.raiseLevel(level);
     cluster.electAll();
     assertBegins("REFUSED: all keys", run("PUT $1 a; PUT $2 b"));
     assertEquals("OK", operator.ask(1, new MapChange.EnableCrossPartitionTransactions()));
@@ -131,6 +147,27 @@ final class TwoPhaseCommitTest {
     assertEquals("[ELSE, FENCED, NOT_A_NUMBER, THEN]", statuses.toString());
     run("DEL $1; DEL $2; DEL $3; DEL {one}1; DEL {one}2; DEL {one}3");
     assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void fusesTheCoordinatorsStepsUnlessItsClausesObject() {
+    assertEquals(level == 3 ? 4 : 2, coordinatorEntries("PUT $1 a; PUT $2 b", "THEN"));
+    assertEquals(
+        level == 3 ? 4 : 2,
+        coordinatorEntries("PRESENT $1; ABSENT $2; DEL $2; ELSE; GET $1", "ELSE a"));
+    assertEquals(4, coordinatorEntries("ABSENT $1; PUT $2 c; ELSE; GET $2", "ELSE b"));
+    assertEquals(4, coordinatorEntries("INCR $1 #1; PUT $2 c", "NOT_A_NUMBER"));
+    String value = "x".repeat(5000);
+    run("PUT $1 " + value);
+    assertEquals(4, coordinatorEntries("GET $1; PUT $2 c", "THEN " + value));
+  }
+
+  private long coordinatorEntries(String text, String answer) {
+    MiniServer coordinator = cluster.elect(1);
+    long first = coordinator.kernel.view(1).lastIndex();
+    assertBegins(answer, run(text));
+    assertOnlyKeysAreLeft(2);
+    return coordinator.kernel.view(1).lastIndex() - first;
   }
 
   private static String draw(Random random, String[] clauses, int bound) {
@@ -359,7 +396,8 @@ final class TwoPhaseCommitTest {
     send(coordinator, "PUT $1 a; PUT $2 b");
     cluster.fate =
         (_, _, frame) ->
-            PeerFrame.group(frame, 0) == 1 && coordinator.kernel.view(1).lastIndex() > first + 1
+            PeerFrame.group(frame, 0) == 1
+                    && coordinator.kernel.view(1).lastIndex() >= first + entriesToDecide
                 ? 0
                 : 1;
     cluster.run(3000);
@@ -392,7 +430,7 @@ final class TwoPhaseCommitTest {
   void countsCommitsAndConflicts() {
     MiniServer coordinator = cluster.elect(1);
     MiniClient first = send(coordinator, "PUT $1 a; PUT $2 b");
-    MiniClient second = send(coordinator, "GET $1; GET $2");
+    MiniClient second = send(coordinator, "GET $1; PUT $2 c");
     assertBegins("THEN", MiniTransaction.answer(first));
     assertBegins("THEN", MiniTransaction.answer(second));
     assertBegins("NOT_A_NUMBER", run("INCR $1 #1; INCR $2 #1"));
@@ -402,7 +440,7 @@ final class TwoPhaseCommitTest {
   @Test
   void keepsItsIntentsWhileTheDecisionIsInDoubt() {
     MiniServer coordinator = cluster.elect(1);
-    long decideIndex = coordinator.kernel.view(1).lastIndex() + 2;
+    long decideIndex = coordinator.kernel.view(1).lastIndex() + entriesToDecide;
     MiniClient client = send(coordinator, "PUT $1 a; PUT $2 b");
     // The followers store DECIDE, but the leader does not learn of that.
     cluster.fate =
@@ -433,6 +471,7 @@ final class TwoPhaseCommitTest {
   void refusesLeasesAndLockChanges() {
     run("GRANT $2 x #9000");
     assertEquals(ErrorCause.LEASE_ACROSS_PARTITIONS.message(), run("PUT $1 a; GET $2"));
+    assertEquals(ErrorCause.LEASE_ACROSS_PARTITIONS.message(), run("GET $2; PUT $1 a"));
     assertEquals(ErrorCause.LEASE_ACROSS_PARTITIONS.message(), run("PUT $1 a; LOCK $3 #100"));
     assertOnlyKeysAreLeft(1);
   }
