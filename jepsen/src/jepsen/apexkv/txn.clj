@@ -18,12 +18,45 @@
   (let [key (.getBytes ^String (stored-key opts k) "UTF-8")]
     (.groupOf (Placement/dealt (int (:groups opts))) (ByteBuffer/wrap key) 0 (alength key))))
 
+(defn- cross-partition? [opts txn]
+  (and (:groups opts) (< 1 (count (into #{} (map (partial group-of opts)) txn)))))
+
+(defn- appends [txn]
+  (filter #(= :append (first %)) txn))
+
+(defn- kind
+  "The path that a transaction takes in the cluster."
+  [opts {txn :value}]
+  (cond
+    (not (cross-partition? opts txn)) :single-partition
+    (seq (appends txn))               :cross-partition-writes
+    :else                             :cross-partition-reads))
+
 (defn cross-partition-verdict
-  "Fails unless a committed transaction wrote to several partitions. Elle alone would pass if all of those were rejected."
+  "Fails unless a committed transaction wrote to several partitions, and another one only read from several. Elle alone would pass if all
+  of those were rejected."
   [opts ops]
-  (let [written (fn [op] (into #{} (comp (filter #(= :append (first %))) (map (partial group-of opts))) (:value op)))
-        commits (count (filter #(and (= :ok (:type %)) (< 1 (count (written %)))) ops))]
-    {:valid? (pos? commits), :commits commits}))
+  (let [committed (filter #(= :ok (:type %)) ops)
+        commits   (count (filter #(cross-partition? opts (appends (:value %))) committed))
+        reads     (count (filter #(= :cross-partition-reads (kind opts %)) committed))]
+    {:valid? (and (pos? commits) (pos? reads)), :commits commits, :reads reads}))
+
+(def ^:private min-commit-ratio 9/10)
+
+(defn progress-verdict
+  "Counts the attempted and the committed transactions of each kind. Without faults, it fails if too few of any kind commit, so that one
+  kind cannot hide the failure of another. Final reads do not count, because they are repeated until they succeed."
+  [{:keys [nemesis-faults etcd] :as opts} ops]
+  (let [counts    (update-vals (group-by (partial kind opts) (remove :final? ops))
+                               #(let [types (frequencies (map :type %))]
+                                  {:attempted (:invoke types 0), :committed (:ok types 0)}))
+        ;; With --etcd, the test's own client aborts a transaction on a conflict.
+        required? (and (empty? nemesis-faults) (not etcd))
+        starved   (into (sorted-set)
+                        (for [[kind {:keys [attempted committed]}] counts
+                              :when (and required? (< committed (* min-commit-ratio attempted)))]
+                          kind))]
+    (assoc counts :valid? (empty? starved), :starved starved)))
 
 (defn key-of
   "The first key of an operation."

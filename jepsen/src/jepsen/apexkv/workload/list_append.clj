@@ -15,9 +15,10 @@
   [opts op]
   (if (options/reader? opts op) (update op :value txn/reads-only) op))
 
-(defn- with-cross-partition-check [elle opts]
-  (checker/compose {:elle            elle
-                    :cross-partition (apex-checker/of-clients (partial txn/cross-partition-verdict opts))}))
+(defn- with-progress-checks [elle opts]
+  (checker/compose (cond-> {:elle     elle
+                            :progress (apex-checker/of-clients (partial txn/progress-verdict opts))}
+                     (:groups opts) (assoc :cross-partition (apex-checker/of-clients (partial txn/cross-partition-verdict opts))))))
 
 (defn workload [{:keys [keys per-key-limit] :as opts}]
   (let [test (append/test {:key-count          keys
@@ -27,7 +28,7 @@
         [touched run] (finals/touched txn/key-of txn/txn-op)]
     (-> test
         (update :generator (partial gen/map (partial suited opts)))
-        (cond-> (:groups opts) (update :checker with-cross-partition-check opts))
+        (update :checker with-progress-checks opts)
         (assoc :client          (client/client run)
                :final-generator (finals/generator (fn [k] {:f :txn, :value [[:r k nil]]}) #(deref touched))
                :key-of          txn/key-of))))
