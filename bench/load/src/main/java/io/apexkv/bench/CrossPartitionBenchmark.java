@@ -55,7 +55,7 @@ public final class CrossPartitionBenchmark {
     }
   }
 
-  private static void enableTransactions(List<String> addresses) {
+  static void enableTransactions(List<String> addresses) {
     for (String address : addresses) {
       MapClient node = new MapClient(List.of(address), Duration.ofMinutes(1));
       node.change(new MapChange.EnableCrossPartitionTransactions());

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyPairTargetTest {
 
-  private record NoCluster(List<Server> servers) implements Target {
+  record NoCluster(List<Server> servers) implements Target {
     @Override
     public InetSocketAddress address(int index) {
       throw new UnsupportedOperationException();

@@ -1,6 +1,7 @@
 package io.apexkv.bench.command;
 
 import io.apexkv.bench.BenchmarkCluster;
+import io.apexkv.bench.ContentionBenchmark;
 import io.apexkv.bench.CrossPartitionBenchmark;
 import io.apexkv.bench.MultiRaftBenchmark;
 import java.io.IOException;
@@ -28,10 +29,23 @@ final class GroupsBenchCommand extends FigureCommand {
               + " and do not change the exit code.")
   private boolean transactions;
 
+  @Option(
+      names = "--contention",
+      description =
+          "Measure many concurrent clients instead: atomic MGETs against non-atomic ones, and five"
+              + " workloads at ten times their saturating clients. Failures under that overload are"
+              + " counted, and do not change the exit code.")
+  private boolean contention;
+
   @Override
   void measure(Path dataDir, Consumer<String> progress) throws IOException, InterruptedException {
     if (transactions) {
       figures.addAll(CrossPartitionBenchmark.measure(dataDir, rounds, progress));
+    }
+    if (contention) {
+      figures.addAll(ContentionBenchmark.measure(dataDir, rounds, progress));
+    }
+    if (transactions || contention) {
       return;
     }
     MultiRaftBenchmark groups = new MultiRaftBenchmark(dataDir, rounds, progress);
