@@ -193,6 +193,9 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
    * Refounds a group on the readable part of a snapshot, with an entry that gives up all ranges.
    * Replayed entries may get other results, so their versions are invalidated.
    *
+   * <p>If the log is corrupt too, refounding destroys the evidence that its tail is lost. So a NOOP
+   * of the new term precedes the entry, and a salvage that is repeated after a crash finds it.
+   *
    * @return null, or why it is refused
    */
   public @Nullable String refound(
@@ -201,7 +204,11 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
     GroupView view = group.raft().view();
     Salvage all = new Salvage(view.replica(), List.of(KeySpan.ALL));
     long index = view.firstHole() != 0 ? view.firstHole() : view.lastIndex() + 1;
-    boolean losesLogTail = view.firstHole() != 0 || view.isInDoubt(); // refounding clears both
+    List<Proposal> proposals = new ArrayList<>(List.of(proposal(all), proposal(all.barrier())));
+    if (view.firstHole() != 0 || view.isInDoubt()) {
+      proposals.addFirst(new Proposal());
+      index++;
+    }
     group.raft().recovery().logTime(header.logTimeMillis());
     String refusal =
         group
@@ -213,11 +220,11 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
                 term,
                 FeatureGate.SALVAGE.level(), // no lower level salvages
                 header.index() + header.versionOffset(),
-                List.of(proposal(all), proposal(all.barrier())));
+                proposals);
     if (refusal == null) {
       group.raft().stateLoss().endBySalvage(replayIndex(group, header), index);
       SnapshotRecovery recovery =
-          new SnapshotRecovery(group.state(), index, losesLogTail, keepsOlderValues, maxValueBytes);
+          new SnapshotRecovery(group.state(), index, keepsOlderValues, maxValueBytes);
       recoveries.put(group.number(), recovery);
       snapshots.salvage(group.number(), replayIndex(group, header), index, recovery);
       track(group, index, all).hasGivenUp = true;
@@ -254,6 +261,10 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
       return state.hasDiverged() || isConfirmed(entry) ? Decision.SKIP : Decision.WAIT;
     }
     Pending entry = track(service, index, salvage);
+    SnapshotRecovery recovery = recoveries.get(group);
+    if (recovery != null && entry.view().termAt(index - 1) == entry.term) {
+      recovery.noteLostLogTail(); // see refound
+    }
     if (!entry.isCommitted()) {
       return index < entry.view().commitIndex() ? Decision.SKIP : Decision.WAIT;
     }

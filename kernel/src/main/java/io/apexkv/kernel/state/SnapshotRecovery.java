@@ -14,8 +14,8 @@ public final class SnapshotRecovery implements SalvagePolicy {
   /** The index of the SALVAGE entry that completes the recovery. */
   final long entryIndex;
 
-  /** Whether the log may lack acknowledged entries at its end. */
-  final boolean losesLogTail;
+  /** Whether this or an interrupted refounding may have truncated acknowledged entries. */
+  boolean losesLogTail;
 
   final int maxValueBytes;
 
@@ -27,16 +27,16 @@ public final class SnapshotRecovery implements SalvagePolicy {
   private long droppedTables;
 
   public SnapshotRecovery(
-      EntryMachine machine,
-      long entryIndex,
-      boolean losesLogTail,
-      boolean keepsOlderValues,
-      int maxValueBytes) {
+      EntryMachine machine, long entryIndex, boolean keepsOlderValues, int maxValueBytes) {
     this.machine = machine;
     this.entryIndex = entryIndex;
-    this.losesLogTail = losesLogTail;
     this.keepsOlderValues = keepsOlderValues;
     this.maxValueBytes = maxValueBytes;
+  }
+
+  /** Reports, during the replay, that the log may lack the end of any lock or lease. */
+  public void noteLostLogTail() {
+    losesLogTail = true;
   }
 
   /** etcd's locks are leased keys, which an unlock deletes while their lease continues. */

@@ -69,13 +69,17 @@ final class StaleValuePurge {
     if (recovery.keepsOlderValues()) { // else a dropped keyspace must not return
       keyspaces.finish(loss.losesLaterWrites());
     }
-    phase = losesLaterWrites() || hasLockOrLease ? Phase.REPLAY : Phase.DONE;
+    phase = Phase.REPLAY;
     return true;
   }
 
   /** Returns true when done. */
   boolean resumeAfterReplay(int budgetBytes, WriteBackpressure backpressure) {
     if (phase == Phase.REPLAY) {
+      if (!losesLaterWrites() && !hasLockOrLease) {
+        phase = Phase.DONE;
+        return true;
+      }
       cursor.open();
       phase = Phase.AFTER_REPLAY;
     }

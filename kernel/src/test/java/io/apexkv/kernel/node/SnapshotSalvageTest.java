@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -159,7 +160,8 @@ final class SnapshotSalvageTest {
     cluster.restartAll();
     cluster.run(100);
     cluster.await(() -> report().has(flag), "the snapshot is salvageable");
-    if (report().has(GroupReport.IN_DOUBT)) { // group 0 shares the corrupt log
+    // Group 0 shares the corrupt log.
+    if (report().has(GroupReport.IN_DOUBT) && cluster.leader(0) == null) {
       MiniClient.Payload ofMap =
           new MiniClient.Payload().u64(0).u64(50).u64(1 | GroupReport.DAMAGED_SERVER);
       assertEquals("OK", operator.client(1).ask(ClientCommand.REFOUND, ofMap));
@@ -753,8 +755,8 @@ final class SnapshotSalvageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aCorruptLogRevivesNoLockOrLease(boolean isHole) {
+  @CsvSource({"true,false", "false,false", "true,true", "false,true"})
+  void aCorruptLogRevivesNoLockOrLease(boolean isHole, boolean crashes) {
     start(1, true);
     long token = lock("ended-lock");
     fill("key", KEYS);
@@ -765,6 +767,10 @@ final class SnapshotSalvageTest {
     run("REVOKE ended-lease");
     fill("later", 2);
     RefoundAfterDamageTest.damageLog(cluster.server(1), isHole);
+    if (crashes) {
+      salvageMode |= GroupReport.KEEP_OLDER_VALUES;
+      beginSalvage();
+    }
     SalvageCounts counts = refoundKeepingOlderValues();
     assertNothingRevived();
     assertEquals(3, counts.removedKeys());
