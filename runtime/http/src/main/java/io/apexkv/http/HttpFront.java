@@ -1,5 +1,7 @@
 package io.apexkv.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -34,6 +36,9 @@ public final class HttpFront implements AutoCloseable {
   private static final int FILES_A_MEMBER = 4;
 
   private static final Duration FOR_ANSWER = Duration.ofSeconds(15);
+
+  /** Needs no login, because it reveals no more than the readiness probe. */
+  private static final String BOOTSTRAP_METRICS = "# TYPE apexkv_serving gauge\napexkv_serving 0\n";
 
   private final HttpListener listener;
   private final OnFirstUse<HttpRoutes> routes;
@@ -103,6 +108,8 @@ public final class HttpFront implements AutoCloseable {
                         .createObjectNode()
                         .put("node", node.node())
                         .put("status", "live"));
+              } else if (call.path().equals("/metrics")) {
+                call.send(200, "text/plain; version=0.0.4", BOOTSTRAP_METRICS.getBytes(UTF_8));
               } else {
                 HealthEndpoint.notReady("waits with an empty directory").answer(call);
               }

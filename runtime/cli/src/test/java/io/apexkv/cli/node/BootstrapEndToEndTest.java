@@ -56,6 +56,8 @@ class BootstrapEndToEndTest {
     await(1, "there is no answer from node3:");
     assertTrue(HttpText.of("http://" + http + "/health/live", "").startsWith("200 "));
     assertTrue(HttpText.of("http://" + http + "/health/ready", "").startsWith("503 "));
+    String metrics = HttpText.of("http://" + http + "/metrics", "");
+    assertTrue(metrics.startsWith("200 ") && metrics.contains("apexkv_serving 0"), metrics);
     assertEquals(token, Files.readString(data(1).resolve("founding")));
 
     start(3);
