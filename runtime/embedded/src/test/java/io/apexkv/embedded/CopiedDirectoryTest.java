@@ -59,6 +59,31 @@ class CopiedDirectoryTest {
 
   @Test
   @Tag("long")
+  void aCopyFromBeforeTheGrowthDoesNotServeBesideTheCluster() throws Exception {
+    List<String> free = freeAddresses(4);
+    start("data", free.subList(0, 1)).forEach(ApexNode::close);
+    copy(directory.resolve("data0"), directory.resolve("copy"));
+    List<ApexNode> nodes = start("data", free.subList(0, 3));
+    try {
+      nodes.getFirst().close();
+      String peers = "," + free.get(1) + "," + free.get(2);
+      for (String at : List.of(free.get(3), free.getFirst())) {
+        ApexNodeTest.assertRefused(
+            "is an older copy",
+            ApexNode.builder(directory.resolve("copy")).address(at).members(at + peers));
+      }
+      ApexNode.builder(directory.resolve("data0"))
+          .address(free.getFirst())
+          .members(free.getFirst() + peers)
+          .start()
+          .close();
+    } finally {
+      nodes.forEach(ApexNode::close);
+    }
+  }
+
+  @Test
+  @Tag("long")
   void aPartialCopyLeadsNoClientToTheMissingMember() throws Exception {
     List<String> free = freeAddresses(5);
     List<String> old = free.subList(0, 3);

@@ -4,6 +4,7 @@ import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.DirectoryLock;
 import io.apexkv.server.node.NodeSettings;
@@ -37,6 +38,36 @@ record CopyCheck(NodeSettings settings, Superblock directory) {
           && !DirectoryLock.isHeld(settings.dataDirectory())) {
         throw refusal(settings, address);
       }
+    }
+  }
+
+  /**
+   * Refuses a copy from before the cluster grew. It is its own quorum and dials nobody, so no
+   * handshake would stop it from serving beside the cluster.
+   */
+  void requireNoLaterBoot(List<String> peers) throws StartRefused {
+    for (String peer : peers) {
+      if (describe(peer).isPresent() && heardBoot(peer) > directory.bootCounter()) {
+        throw new StartRefused(
+            "'%s' is an older copy of the data directory of server %d: %s has heard a later start."
+                .formatted(settings.dataDirectory(), settings.node(), peer),
+            "Start the newer directory. If it is lost, run 'apex server replace %d --servers %s',"
+                    .formatted(settings.node(), peer)
+                + " and start this node with an empty directory.");
+      }
+    }
+  }
+
+  /** The last boot counter of this server that a peer knows; 0 if it knows none, or is silent. */
+  private long heardBoot(String peer) {
+    try (NodeConnection node = NodeDialer.of(settings.tls()).connection(peer, TIMEOUT)) {
+      return node.claim().others().stream()
+          .filter(heard -> heard.node() == directory.node())
+          .mapToLong(heard -> BootId.counter(heard.bootId()))
+          .max()
+          .orElse(0);
+    } catch (IOException silent) {
+      return 0;
     }
   }
 

@@ -89,8 +89,11 @@ public final class NodeLauncher {
     NodeSettings settings = entry.settings(resolved.node(), resolved.members());
     AddressAnnouncer announcer = new AddressAnnouncer(settings, config, resolved, hasMap);
     if (stored != null && stored.bootCounter() > 0 && stored.node() == settings.node()) {
-      new CopyCheck(settings, stored)
-          .run(announcer.ownAddresses(), announcer.isMoving() ? announcer.peers() : List.of());
+      CopyCheck check = new CopyCheck(settings, stored);
+      check.run(announcer.ownAddresses(), announcer.isMoving() ? announcer.peers() : List.of());
+      if (stored.voters().size() == 1) {
+        check.requireNoLaterBoot(announcer.peers());
+      }
     }
     if (stored != null && config.isPositional() && stored.voters().size() == 1) {
       requireNoOtherCluster(settings, stored, announcer.peers());
