@@ -54,6 +54,7 @@ public final class NodeEndpoint {
   private final Settings settings;
   private @Nullable EtcdEndpoint listening;
   private volatile BooleanSupplier isLive = () -> true;
+  private Runnable beforeServing = () -> {};
   private volatile boolean isServing;
   private volatile @Nullable UserMistake failure;
 
@@ -78,6 +79,11 @@ public final class NodeEndpoint {
               settings.maxTxnOps);
       listening = new EtcdEndpoint(services, settings.listeners, () -> isLive.getAsBoolean());
     }
+  }
+
+  /** Sets what runs just before the first call is served. Call it before {@link #start}. */
+  public void beforeServing(Runnable action) {
+    beforeServing = action;
   }
 
   public boolean isServing() {
@@ -129,6 +135,7 @@ public final class NodeEndpoint {
     try (ClusterLink link = ClusterLink.await(List.of(own.address()), keyspace);
         LocalMember member = LocalMember.start(link, own, this::removed);
         EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
+      beforeServing.run();
       endpoint.serve(link, member);
       isServing = true;
       LOG.info("serves the keyspace '{}' to etcd's clients at {}", keyspace, endpoint.url());

@@ -70,7 +70,7 @@ public final class AsEtcdCommand extends ApexCommand {
         node,
         new NodeCommand.EtcdMember(
             peerTls,
-            new EndpointLauncher(endpoint),
+            new EndpointLauncher(endpoint).beforeServing(directory::saveFounders),
             config.givenAddress(),
             config.seeds(),
             directory.admission()));

@@ -19,17 +19,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * etcd's {@code --data-dir}. The node's data is in its folder {@code apexkv}. A founder also saves
  * its initial cluster, because etcd reads those flags only at the first start.
  */
 record MemberDataDirectory(EtcdConfig config) {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberDataDirectory.class);
+
   /** Prepares an empty directory, and returns the node's arguments for this directory. */
   List<String> prepare() throws IOException {
     requireNoOtherData();
     Path data = data();
-    Path founders = config.directory().resolve("initial-cluster");
+    Path founders = founders();
     List<String> arguments = new ArrayList<>(List.of("--data-dir=" + data));
     if (Bootstrap.isNeeded(data)) {
       List<String> cluster = config.initialCluster();
@@ -51,6 +55,21 @@ record MemberDataDirectory(EtcdConfig config) {
           .forEach(arguments::add);
     }
     return arguments;
+  }
+
+  /**
+   * Saves the list that a restored member has started with. Call it once the member has reached its
+   * leader, so that a mistyped list is not kept.
+   */
+  void saveFounders() {
+    try {
+      if (!JoinFiles.isComplete(data()) && ChecksummedTextFile.read(founders()).isEmpty()) {
+        ChecksummedTextFile.write(founders(), founderArguments(config.initialCluster()));
+      }
+    } catch (IOException failed) {
+      LOG.warn(
+          "can't save {}; keep --initial-cluster unchanged: {}", founders(), failed.toString());
+    }
   }
 
   /** After a restore, or if the saved list is lost, the flags must fit the superblock. */
@@ -89,6 +108,10 @@ record MemberDataDirectory(EtcdConfig config) {
   /** Null unless an empty directory must join a running cluster. */
   NodeLauncher.@Nullable Admission admission() throws IOException {
     return Bootstrap.isNeeded(data()) && config.joins() ? MemberJoin::awaitAdmission : null;
+  }
+
+  private Path founders() {
+    return config.directory().resolve("initial-cluster");
   }
 
   private Path data() {

@@ -17,6 +17,12 @@ public final class EndpointLauncher {
     endpoint = new NodeEndpoint(settings);
   }
 
+  /** See {@link NodeEndpoint#beforeServing}. */
+  public EndpointLauncher beforeServing(Runnable action) {
+    endpoint.beforeServing(action);
+    return this;
+  }
+
   void listen() {
     endpoint.listen();
   }

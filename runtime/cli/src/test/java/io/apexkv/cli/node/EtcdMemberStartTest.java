@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,6 +120,23 @@ class EtcdMemberStartTest {
       copy.await("/v3/kv/deleterange", KEY, "200 ");
       assertTrue(HttpText.of(live.client + "/v3/kv/range", KEY).contains("kvs"));
       Thread.sleep(1000);
+    }
+  }
+
+  @Test
+  void aRestoredMemberNeedsTheFoundersListOnlyOnce() throws Exception {
+    EtcdProcess b = new EtcdProcess("b");
+    try (SpawnedNode _ = b.start(b)) {
+      b.await("/v3/kv/put", KEY, "200 ");
+    }
+    Files.delete(b.data.resolve("initial-cluster")); // a restore creates none
+    try (SpawnedNode _ = b.start(b)) {
+      b.await("/v3/kv/range", KEY, "kvs");
+    }
+    SpawnedNode second = b.start(new EtcdProcess("a"), b);
+    while (!HttpText.of(b.client + "/v3/kv/range", KEY).contains("kvs")) {
+      assertTrue(second.isAlive(), second.errors());
+      Thread.sleep(100);
     }
   }
 
