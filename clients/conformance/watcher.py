@@ -2,9 +2,10 @@
 
 import struct
 
+from store import TICKET
 from wire import string
 
-PREFIX, PREVIOUS, FROM_NOW = 1, 2, 4
+PREFIX, PREVIOUS, FROM_NOW, WAITER = 1, 2, 4, 8
 MOST_CREDIT = 16 << 20
 
 
@@ -12,6 +13,7 @@ class Watcher:
     def __init__(self, request, store):
         self.group, self.read, credit, self.options = request.numbers("QQIB")
         self.key = request.string()
+        self.token = request.number("Q") if self.options & WAITER else None
         if self.options & FROM_NOW:
             self.read = max(self.read, store.indexes[self.group])
         self.unsent = []  # version and bytes of the changes up to ``read``
@@ -25,9 +27,18 @@ class Watcher:
     def catch_up(self, store):
         for change in store.history:
             matches = change.key.startswith(self.key) if self.options & PREFIX else change.key == self.key
-            if matches and change.group == self.group and change.version > self.read:
+            if matches and change.group == self.group and change.version > self.read and self.wakes(change.value):
                 self.unsent.append((change.version, self.row(change)))
         self.read = max(self.read, store.indexes[self.group])
+
+    def wakes(self, value):
+        """False if the watch is a lock waiter's, and an earlier ticket lives until that waiter's next renewal."""
+        end = 0
+        for token, time_to_live, expiry in TICKET.iter_unpack(value[4:] if self.token else b""):
+            if token == self.token:
+                return expiry - end > time_to_live * 2 // 3
+            end = max(end, expiry)
+        return True
 
     def row(self, change):
         row = struct.pack(">QB", change.version, change.kind) + string(change.key) + string(change.value)

@@ -149,39 +149,40 @@ func (l *Lock) followQueue(ctx context.Context) {
 }
 
 func (l *Lock) watchQueue(ctx context.Context) error {
-	watch, err := l.client.Watch(ctx, WatchKey(l.name))
+	request := WatchKey(l.name)
+	request.token = l.token
+	watch, err := l.client.Watch(ctx, request)
 	if err != nil {
 		return err
 	}
 	defer watch.Close()
 	l.renewals.hurry.raise() // the holder may have left before the watch began
-	for known := uint64(math.MaxUint64); ; {
+	for asked := uint64(math.MaxUint64); ; {
 		event, err := watch.Next(ctx)
 		if err != nil {
 			return err
 		}
-		end := othersEnd(event.Value, l.token)
-		if end < known {
+		if end, isSoon := othersEnd(event.Value, l.token); isSoon && end != asked { // a renewal is a write
+			asked = end
 			l.renewals.hurry.raise()
 		}
-		known = end
 	}
 }
 
-// othersEnd reads the value of a lock: the log time at which all tickets before a token have expired. It is 0 if the
-// ticket is the first, or is gone.
+// othersEnd reads the value of a lock: the log time at which all tickets before a token have expired, and whether that
+// is before this ticket's next renewal. The time is 0 if the ticket is the first, or is gone.
 //
 //	magic u32 · for each ticket: token u64 · timeToLiveMillis u64 · expiresAtMillis u64
-func othersEnd(queue string, token uint64) (end uint64) {
+func othersEnd(queue string, token uint64) (end uint64, isSoon bool) {
 	in := reader{data: []byte(queue)}
 	for in.u32(); !in.short; {
-		each, _, expiresAt := in.u64(), in.u64(), in.u64()
+		each, timeToLive, expiresAt := in.u64(), in.u64(), in.u64()
 		if each == token {
-			return end
+			return end, expiresAt > end+timeToLive*2/3
 		}
 		if expiresAt > end {
 			end = expiresAt
 		}
 	}
-	return 0
+	return 0, true
 }

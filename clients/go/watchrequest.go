@@ -10,6 +10,7 @@ const (
 	optionPrefix   = 1
 	optionPrevious = 2
 	optionFromNow  = 4
+	optionTicket   = 8
 )
 
 // A WatchRequest says what to watch, and from when. Default: from now, without previous values. Each method returns a
@@ -20,6 +21,7 @@ type WatchRequest struct {
 	windowBytes int
 	version     *uint64 // at most one of these two is set
 	position    *WatchPosition
+	token       uint64 // of a lock waiter, for which nodes omit the changes that do not concern it; or 0
 }
 
 // WatchKey watches one key.

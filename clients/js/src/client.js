@@ -11,7 +11,7 @@ const { closeOnDispose } = require('./dispose');
 const { UnknownOutcomeError } = require('./errors');
 const { QuorumKeyspace } = require('./keyspace');
 const { beginLease } = require('./lease');
-const { acquireLock } = require('./lock');
+const { WATCH_TICKET, acquireLock } = require('./lock');
 const { ERA, FENCED, UNFENCED } = require('./renewals');
 const { scanOf, pageRequest, mergedScan } = require('./scan');
 const { Transaction, transactionRequest, within } = require('./transaction');
@@ -214,6 +214,10 @@ class ApexClient {
 
   async watch(request, options) {
     return Watch.open(this.#core, this.#lagChecks, new WatchRequest(request), check.options(options, 'signal').signal);
+  }
+
+  async [WATCH_TICKET](lock, token, signal) {
+    return Watch.open(this.#core, this.#lagChecks, Object.assign(new WatchRequest(lock), { token }), signal);
   }
 
   // Nodes.

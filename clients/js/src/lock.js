@@ -9,6 +9,8 @@ const { Transaction, within } = require('./transaction');
 const MAGIC = 'lock';
 const TICKET_BYTES = 24;
 
+const WATCH_TICKET = Symbol('watch ticket');
+
 /** index.d.ts describes each public method. Before it is given to the user, it is a ticket that may still wait. */
 class Lock extends Renewed {
   #client;
@@ -91,15 +93,14 @@ class LockWait {
   async #follow() {
     const decided = this.#deciding.signal;
     try {
-      const watch = await this.#client.watch(this.#name, { signal: decided });
+      const watch = await this.#client[WATCH_TICKET](this.#name, this.#lock.token, decided);
       this.#ask(); // the holder may have left before the watch began
-      let knownEndMillis = Infinity;
+      let askedEndMillis = null;
       for await (const { value } of watch) {
-        const earlier = earlierExpiries(value, this.#lock.token);
-        const othersEndMillis = Math.max(0, ...(earlier ?? []));
-        if (earlier?.length === 0) this.#decide(true);
-        else if (othersEndMillis < knownEndMillis) this.#ask(); // a long-lived ticket has left, or this one is gone
-        knownEndMillis = othersEndMillis;
+        const endMillis = othersEnd(value, this.#lock.token) ?? askedEndMillis;
+        if (endMillis === 0) this.#decide(true);
+        else if (endMillis !== askedEndMillis) this.#ask(); // asking is a write
+        askedEndMillis = endMillis;
       }
     } catch (error) {
       if (!decided.aborted && !(error instanceof HistoryGoneError)) throw error;
@@ -134,15 +135,19 @@ class LockWait {
   }
 }
 
-/** The log times at which the tickets before that with this token expire; null if the value has no such ticket. */
-function earlierExpiries(value, token) {
-  if (value.length % TICKET_BYTES !== MAGIC.length || value.toString('latin1', 0, MAGIC.length) !== MAGIC) return null;
-  const expiries = [];
+/**
+ * The log time at which the earlier tickets expire; null if that is after this ticket's next renewal. It is 0 for the
+ * first ticket, and -1 if the ticket is gone.
+ */
+function othersEnd(value, token) {
+  if (value.length % TICKET_BYTES !== MAGIC.length || value.toString('latin1', 0, MAGIC.length) !== MAGIC) return -1;
+  let end = 0;
   for (let at = MAGIC.length; at < value.length; at += TICKET_BYTES) {
-    if (Number(value.readBigUInt64BE(at)) === token) return expiries;
-    expiries.push(Number(value.readBigUInt64BE(at + 16)));
+    const [each, timeToLive, expiry] = [0, 8, 16].map((field) => Number(value.readBigUInt64BE(at + field)));
+    if (each === token) return expiry - end > (timeToLive * 2) / 3 ? end : null;
+    end = Math.max(end, expiry);
   }
-  return null;
+  return -1;
 }
 
 /** The lock, or null if patience ends first. A ticket that is lost is replaced by one at the end of the queue. */
@@ -156,4 +161,4 @@ async function acquireLock(client, closed, name, { timeToLiveMillis, patienceMil
   throw new FailedError(ABORTED, { cause: signal.reason });
 }
 
-module.exports = { acquireLock };
+module.exports = { WATCH_TICKET, acquireLock };

@@ -119,7 +119,7 @@ impl Lock {
     /// Waits until this ticket holds the lock; false if it is lost, or if the deadline comes first.
     fn await_turn(&self, time_to_live: Duration, deadline: Instant) -> Result<bool> {
         loop {
-            let watch = self.client.watch(WatchRequest::key(&self.name));
+            let watch = self.client.watch(WatchRequest::ticket(&self.name, self.token));
             match watch.and_then(|watch| self.follow(&watch, time_to_live, deadline)) {
                 Err(Error::HistoryGone { .. }) => {} // the next watch begins with the present queue
                 decided => return decided,
@@ -131,7 +131,7 @@ impl Lock {
     /// the waiter asks again at that time.
     fn follow(&self, watch: &Watch, time_to_live: Duration, deadline: Instant) -> Result<bool> {
         let mut ask_at = Instant::now(); // the holder may have left before the watch began
-        let mut known_end = u64::MAX;
+        let mut asked_end = None;
         loop {
             if until(ask_at).is_zero() {
                 let renewal = Transaction::new().renew_ticket(&self.name, self.token).within(self.renewals.era());
@@ -149,26 +149,28 @@ impl Lock {
                 other => other?,
             };
             if let Some(event) = event {
-                match expiries_before(self.token, &event.value).map(|before| before.into_iter().max()) {
-                    Some(None) => return Ok(true),
-                    Some(Some(end)) if end >= known_end => known_end = end,
-                    // A ticket with a long life has left, or this one is gone.
-                    end => (known_end, ask_at) = (end.flatten().unwrap_or(0), Instant::now()),
+                match others_end(self.token, &event.value) {
+                    Some((0, _)) => return Ok(true),
+                    Some((end, is_soon)) if !is_soon || asked_end == Some(end) => {} // asking is a write
+                    found => (asked_end, ask_at) = (found.map(|(end, _)| end), Instant::now()),
                 }
             }
         }
     }
 }
 
-/// When the tickets before this one expire, in milliseconds of log time. None if the queue lacks this ticket.
+/// The log time at which the earlier tickets expire, or 0 for the first ticket; and whether that is before this
+/// ticket's next renewal. None if the queue lacks this ticket.
 ///
 /// A queue is "lock", and for each ticket three u64: token, time to live, and expiry.
-fn expiries_before(token: u64, queue: &[u8]) -> Option<Vec<u64>> {
+fn others_end(token: u64, queue: &[u8]) -> Option<(u64, bool)> {
     let mut tickets = Fields(queue.strip_prefix(b"lock")?);
-    let mut expiries = Vec::new();
-    while tickets.u64()? != token {
-        let (_time_to_live, expiry) = (tickets.u64()?, tickets.u64()?);
-        expiries.push(expiry);
+    let mut end = 0;
+    loop {
+        let (each, time_to_live, expiry) = (tickets.u64()?, tickets.u64()?, tickets.u64()?);
+        if each == token {
+            return Some((end, expiry.saturating_sub(end) > time_to_live / 3 * 2));
+        }
+        end = end.max(expiry);
     }
-    Some(expiries)
 }

@@ -6,10 +6,13 @@ const { u8, u32, u64, string } = require('../core/wire');
 const { FailedError, HistoryGoneError } = require('../errors');
 const { clusterDigest, parsePosition } = require('./position');
 
-const Option = { PREFIX: 1, PREVIOUS: 2, FROM_NOW: 4 };
+const Option = { PREFIX: 1, PREVIOUS: 2, FROM_NOW: 4, TICKET: 8 };
 
 /** What to watch, and from when. index.d.ts describes the fields that it is made of. */
 class WatchRequest {
+  /** Of a lock waiter, for which nodes omit the changes that do not concern it; or 0. */
+  token = 0;
+
   #key;
   #isPrefix;
   #version;
@@ -73,8 +76,10 @@ class WatchRequest {
     const options =
       (this.#isPrefix ? Option.PREFIX : 0) |
       (this.withPrevious ? Option.PREVIOUS : 0) |
-      (isFromNow ? Option.FROM_NOW : 0);
-    return [u64(group), u64(after), u32(creditBytes), u8(options), string(this.#key)];
+      (isFromNow ? Option.FROM_NOW : 0) |
+      (this.token ? Option.TICKET : 0);
+    const token = this.token ? [u64(this.token)] : [];
+    return [u64(group), u64(after), u32(creditBytes), u8(options), string(this.#key), ...token];
   }
 }
 

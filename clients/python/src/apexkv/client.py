@@ -333,6 +333,13 @@ class ApexClient:
         inbox = watch.Inbox(data, options, window_bytes, cluster, groups)
         return Watch(self._runner, inbox, after)
 
+    def _watch_ticket(self, lock: Text, token: int) -> Watch:
+        key = arguments.key(lock)
+        cluster, placement = self._cluster_for(None)
+        inbox = watch.Inbox(key, 0, 256 << 10, cluster, [wire.group_of(key, placement)])
+        inbox.token = token
+        return Watch(self._runner, inbox, None)
+
     def lease(self, name: Text, time_to_live: float) -> Lease:
         """Begins a lease, and renews it until it is closed. An earlier lease with this name can't be renewed any more.
 

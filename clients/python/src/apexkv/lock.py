@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import itertools
 import struct
 import time
-from typing import TYPE_CHECKING, List, Optional
+from typing import TYPE_CHECKING, Optional
 
 from . import arguments
 from .arguments import Text
@@ -61,7 +60,7 @@ class Lock:
         """False if the ticket is lost, or if the time is over first."""
         while True:
             try:
-                with self._client.watch(self.name) as watch:
+                with self._client._watch_ticket(self.name, self.token) as watch:
                     return self._follow(watch, time_to_live, give_up_at)
             except HistoryGoneError:
                 pass  # the next watch begins with the present queue
@@ -69,7 +68,7 @@ class Lock:
     def _follow(self, watch: Watch, time_to_live: float, give_up_at: float) -> bool:
         """The watch shows when an earlier ticket leaves. If it expires instead, nothing changes. So this asks then."""
         ask_at = time.monotonic()  # the holder may have left before the watch began
-        earlier = None
+        asked_end = None
         while self._renewals.is_alive() and time.monotonic() < give_up_at:
             if time.monotonic() >= ask_at:
                 try:
@@ -90,19 +89,26 @@ class Lock:
                     raise
                 continue
             if event is not None:
-                tokens = _tokens(event.value)
-                if tokens[:1] == [self.token]:
+                end = _others_end(event.value, self.token)
+                if end == 0:
                     return True
-                before = list(itertools.takewhile(self.token.__ne__, tokens)) if self.token in tokens else []
-                if before != earlier:
-                    earlier, ask_at = before, time.monotonic()
+                if end not in (None, asked_end):  # asking is a write
+                    asked_end, ask_at = end, time.monotonic()
         return False
 
 
-def _tokens(queue: bytes) -> List[int]:
-    if not queue.startswith(b"lock") or len(queue) % TICKET.size != MAGIC_BYTES:
-        return []
-    return [token for token, _, _ in TICKET.iter_unpack(queue[MAGIC_BYTES:])]
+def _others_end(queue: bytes, token: int) -> Optional[int]:
+    """The log time at which the earlier tickets expire; None if that is after this ticket's next renewal.
+
+    It is 0 for the first ticket, and -1 if the ticket is gone.
+    """
+    end = 0
+    if queue.startswith(b"lock") and len(queue) % TICKET.size == MAGIC_BYTES:
+        for each, time_to_live, expiry in TICKET.iter_unpack(queue[MAGIC_BYTES:]):
+            if each == token:
+                return end if expiry - end > time_to_live * 2 // 3 else None
+            end = max(end, expiry)
+    return -1
 
 
 def acquire(client: ApexClient, name: Text, time_to_live: float, patience: float) -> Optional[Lock]:

@@ -14,7 +14,7 @@ from . import wire
 from .errors import ApexError, FailedError
 from .state import Call, Link
 from .timers import LONGEST_PAUSE
-from .watch import FROM_NOW, PREVIOUS, EventKind, Inbox, Place, WatchEvent, history_gone
+from .watch import FROM_NOW, PREVIOUS, TICKET, EventKind, Inbox, Place, WatchEvent, history_gone
 
 if TYPE_CHECKING:
     from .core import Core
@@ -212,8 +212,9 @@ class Stream:
         at, inbox = self._visit, self._inbox
         assert at is not None and self.place is not None
         at.credit, at.repeats = inbox.room(self.group), self.place.seen
-        head = struct.pack(">QQIB", self.group, self.place.version, at.credit, inbox.options | self._from_now)
-        self._ask(at, wire.WATCH, head + wire.string(inbox.key))
+        ticket, token = (TICKET, struct.pack(">Q", inbox.token)) if inbox.token else (0, b"")
+        head = struct.pack(">QQIB", self.group, self.place.version, at.credit, inbox.options | self._from_now | ticket)
+        self._ask(at, wire.WATCH, head + wire.string(inbox.key) + token)
         at.sequence = at.asked
 
     def _ask(self, at: Visit, command: int, payload: bytes) -> None:
@@ -266,6 +267,8 @@ class Stream:
         assert at is not None
         if answer.code == wire.ERROR:
             message = wire.text(answer.payload)
+            if message.startswith("MALFORMED"):
+                self._inbox.token = 0  # servers before 0.3.0 know no tickets
             if message.startswith("REFUSED: not allowed"):
                 self._core.streams.end(self._inbox, FailedError(message))
             else:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from .runner import Runner
 
 # Options of WATCH.
-PREFIX, PREVIOUS, FROM_NOW = 1, 2, 4
+PREFIX, PREVIOUS, FROM_NOW, TICKET = 1, 2, 4, 8
 
 CUT_OFF = "NO_LEADER: the leader of a watched group does not answer, so changes may be missing; the watch goes on"
 
@@ -75,6 +75,7 @@ class Inbox:
 
     def __init__(self, key: bytes, options: int, window: int, cluster: Identity, groups: List[int]) -> None:
         self.key, self.options, self.window, self.cluster, self.groups = key, options, window, cluster, groups
+        self.token = 0  # of a lock waiter, for which nodes omit the changes that do not concern it
         self.news = threading.Condition()  # guards all of the following
         self.unbegun = len(groups)
         self.end: Optional[ApexError] = None

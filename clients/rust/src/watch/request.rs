@@ -10,6 +10,7 @@ use std::ops::RangeInclusive;
 const PREFIX: u8 = 1;
 const PREVIOUS: u8 = 2;
 const FROM_NOW: u8 = 4;
+const TICKET: u8 = 8;
 const WINDOW_BYTES: RangeInclusive<usize> = 64..=16 << 20;
 const DEFAULT_WINDOW_BYTES: usize = 256 << 10;
 
@@ -22,6 +23,8 @@ pub struct WatchRequest {
     start: Start,
     pub(crate) wants_previous: bool,
     pub(crate) window_bytes: usize,
+    /// Of a lock waiter, for which nodes omit the changes that do not concern it.
+    pub(crate) token: Option<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,12 +43,18 @@ impl WatchRequest {
             start: Start::Now,
             wants_previous: false,
             window_bytes: DEFAULT_WINDOW_BYTES,
+            token: None,
         }
     }
 
     /// Watches all keys that begin with a prefix of 0 to 4,096 bytes, in all groups.
     pub fn prefix(prefix: impl AsRef<[u8]>) -> WatchRequest {
         WatchRequest { is_prefix: true, ..WatchRequest::key(prefix) }
+    }
+
+    /// Watches a lock for one of its waiters.
+    pub(crate) fn ticket(lock: &[u8], token: u64) -> WatchRequest {
+        WatchRequest { token: Some(token), ..WatchRequest::key(lock) }
     }
 
     /// Each event also has the value that the key had before.
@@ -120,11 +129,13 @@ impl WatchRequest {
     }
 
     /// Of a WATCH. `is_first` says that no node has taken it yet.
-    pub(crate) fn payload(&self, group: u64, after: u64, is_first: bool, credit_bytes: usize) -> Payload {
+    pub(crate) fn payload(&self, group: u64, after: u64, is_first: bool, credit: usize, token: Option<u64>) -> Payload {
         let options = u8::from(self.is_prefix) * PREFIX
             + u8::from(self.wants_previous) * PREVIOUS
-            + u8::from(is_first && self.start == Start::Now) * FROM_NOW;
-        Payload::default().u64(group).u64(after).u32(credit_bytes as u32).u8(options).string(&self.key)
+            + u8::from(is_first && self.start == Start::Now) * FROM_NOW
+            + u8::from(token.is_some()) * TICKET;
+        let head = Payload::default().u64(group).u64(after).u32(credit as u32).u8(options);
+        token.into_iter().fold(head.string(&self.key), Payload::u64)
     }
 }
 

@@ -40,7 +40,7 @@ final class LockWait {
   /** Runs when the cluster has confirmed a ticket. */
   private final Runnable onQueued;
 
-  /** The log time at which the tickets ahead expire, by the last event of the watch. */
+  /** The log time at which the tickets ahead expire, by the last event that mattered. */
   private long knownEndMillis;
 
   private LockWait(
@@ -160,7 +160,7 @@ final class LockWait {
     }
     var unusedStage =
         client
-            .watchAsync(WatchRequest.key(name))
+            .watchAsync(WatchRequest.ticket(name, token))
             .thenCompose(watch -> follow(token, watch))
             .whenComplete(
                 (closed, error) -> {
@@ -187,20 +187,21 @@ final class LockWait {
 
   /**
    * Acts on a value of the queue. Asking is a write, so it asks only if this ticket is gone, or if
-   * the tickets ahead now expire before the next renewal.
+   * the tickets ahead expire before the next renewal, and only once for each such time.
    *
-   * @return the log time at which the tickets ahead expire
+   * @return the log time of that expiry, as of the last request
    */
-  private long inspect(long token, byte @Nullable [] value, long previousEndMillis) {
+  private long inspect(long token, byte @Nullable [] value, long askedEndMillis) {
+    ByteBuffer bytes = ByteBuffer.wrap(value == null ? new byte[0] : value);
+    if (LockQueue.keepsWaiting(bytes, 0, bytes.limit(), token)) {
+      return askedEndMillis;
+    }
     LockQueue queue = new LockQueue();
-    boolean isQueue = value != null && queue.read(ByteBuffer.wrap(value), 0, value.length, 0);
-    int place = isQueue ? queue.placeOf(token) : -1;
+    int place = queue.read(bytes, 0, bytes.limit(), 0) ? queue.placeOf(token) : -1;
     long othersEndMillis = queue.waitMillis(place); // from log time 0
-    long outlivesMillis = queue.waitMillis(place + 1) - othersEndMillis;
     if (place == 0) {
       turn.complete(true);
-    } else if (othersEndMillis < previousEndMillis
-        && (place < 0 || outlivesMillis > timeToLive.toMillis() * 2 / 3)) {
+    } else if (othersEndMillis != askedEndMillis) {
       ask(token);
     }
     return othersEndMillis;

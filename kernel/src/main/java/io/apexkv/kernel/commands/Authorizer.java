@@ -220,10 +220,13 @@ public final class Authorizer {
 
   private @Nullable String ofWatch(int payload) {
     String problem = WatchFrames.problem(frame, payload, end - payload);
+    if (problem != null) {
+      return problem;
+    }
     int key = payload + WatchFrames.KEY;
-    return problem != null
-            || permissions.hasPrefix(Permission.READ, Grant.DEFAULT_KEYSPACE, frame, key, end - key)
-        ? problem
+    int keyLength = WatchFrames.keyLength(frame, payload);
+    return permissions.hasPrefix(Permission.READ, Grant.DEFAULT_KEYSPACE, frame, key, keyLength)
+        ? null
         : Permissions.denial(Permission.READ, "all keys of this watch");
   }
 

@@ -153,7 +153,7 @@ public final class WatchService implements CommandHandler {
     }
     int options = frame.get(payload + WatchFrames.OPTIONS);
     boolean isPrefix = (options & WatchFrames.PREFIX) != 0;
-    ByteBuffer key = frame.slice(payload + WatchFrames.KEY, length - WatchFrames.KEY);
+    ByteBuffer key = frame.slice(payload + WatchFrames.KEY, WatchFrames.keyLength(frame, payload));
     long groupOfKey = isPrefix ? number : placement.groupOf(key, 0, key.limit());
     if (groupOfKey != number) {
       return "WRONG_GROUP: the key is in group " + groupOfKey;
@@ -195,7 +195,10 @@ public final class WatchService implements CommandHandler {
     }
     WatchCursor.Reader reader =
         new WatchCursor.Reader(
-            request.origin, request.sequence, (options & WatchFrames.PREVIOUS) != 0);
+            request.origin,
+            request.sequence,
+            (options & WatchFrames.PREVIOUS) != 0,
+            WatchFrames.token(frame, payload));
     WatchCursor watch = history.watch(reader, key, isPrefix, after);
     add(watch, admission.quotaKeyOf(request));
     grant(request, watch, frame.getInt(payload + WatchFrames.CREDIT));

@@ -3,6 +3,7 @@ package io.apexkv.kernel.watch;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ChangeRow;
+import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
 
@@ -37,8 +38,9 @@ public final class WatchCursor {
    * Where the changes go.
    *
    * @param sequence of the WATCH request
+   * @param token of a lock waiter, which gets no change that {@link LockQueue#keepsWaiting}; or 0
    */
-  public record Reader(long connection, int sequence, boolean wantsPrevious) {}
+  public record Reader(long connection, int sequence, boolean wantsPrevious, long token) {}
 
   final Topic topic;
   final long serial;
@@ -212,7 +214,16 @@ public final class WatchCursor {
     workBytes += LOOK_BYTES + keyLength();
     complete = Math.max(complete, version - 1); // the entry may have more changes
     return version > complete
-        && topic.matches(buffer, row + ChangeRow.KEY, ChangeRow.keyLength(buffer, row));
+        && topic.matches(buffer, row + ChangeRow.KEY, ChangeRow.keyLength(buffer, row))
+        && (reader.token == 0 || wakesWaiter(buffer, row));
+  }
+
+  /** Otherwise each release would wake every waiter of a lock, and send each the whole queue. */
+  private boolean wakesWaiter(ByteBuffer buffer, int row) {
+    int value = row + ChangeRow.KEY + ChangeRow.keyLength(buffer, row) + Integer.BYTES;
+    int length = buffer.getInt(value - Integer.BYTES);
+    workBytes += length / 4; // it reads the tickets up to its own
+    return !LockQueue.keepsWaiting(buffer, value, length, reader.token);
   }
 
   private void queueAgain() {

@@ -78,6 +78,23 @@ public final class LockQueue {
   }
 
   /**
+   * Whether a waiter may sleep on: the value has its ticket, and an earlier one that lives until
+   * the waiter's next renewal, which is due after a third of its time to live.
+   */
+  public static boolean keepsWaiting(ByteBuffer buffer, int offset, int length, long token) {
+    int end = hasForm(buffer, offset, length) ? offset + length : offset;
+    long othersEndMillis = 0;
+    for (int at = offset + MAGIC_BYTES; at < end; at += TICKET_BYTES) {
+      long expiresAtMillis = buffer.getLong(at + 16);
+      if (buffer.getLong(at) == token) {
+        return expiresAtMillis - othersEndMillis <= buffer.getLong(at + 8) * 2 / 3;
+      }
+      othersEndMillis = Math.max(othersEndMillis, expiresAtMillis);
+    }
+    return false;
+  }
+
+  /**
    * Lets each ticket that was alive at one log time live for its whole time from a later one on.
    * The queue was read at log time 0, so it has all tickets and keeps its length.
    *

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * in them.
  *
  * <pre>
- *   WATCH          group u64 · after u64 · credit u32 · options u8 · key or prefix
+ *   WATCH          group u64 · after u64 · credit u32 · options u8 · key or prefix · [token u64]
  *   WATCH_MORE     watch u32 · credit u32
  *   UNWATCH        watch u32
  *   CHANGES        group u64 · complete u64 · applied u64 · bytes of {@link ChangeRow}s
@@ -32,6 +32,9 @@ public final class WatchFrames {
   /** Option: leave out what the replica has applied already. */
   public static final int FROM_NOW = 4;
 
+  /** Option: a token follows the key, and the watch has only what concerns that lock waiter. */
+  public static final int TICKET = 8;
+
   /** The most credit that a watch can have at a time. */
   public static final int MOST_CREDIT_BYTES = 16 << 20;
 
@@ -53,23 +56,36 @@ public final class WatchFrames {
 
   /** The error for the payload of a WATCH; null if it is well formed. */
   public static @Nullable String problem(ByteBuffer buffer, int payload, int length) {
-    if (length < KEY || buffer.getInt(payload + KEY_LENGTH) != length - KEY) {
-      return "MALFORMED: WATCH has group, after, credit, options, and a key that ends the payload";
+    int options = length < KEY ? 0 : buffer.get(payload + OPTIONS);
+    if ((options & ~(PREFIX | PREVIOUS | FROM_NOW | TICKET)) != 0) {
+      return "MALFORMED: the options of WATCH are 1 (prefix), 2 (previous value), 4 (from now)"
+          + " and 8 (ticket)";
     }
-    int options = buffer.get(payload + OPTIONS);
-    if ((options & ~(PREFIX | PREVIOUS | FROM_NOW)) != 0) {
-      return "MALFORMED: the options of WATCH are 1 (prefix), 2 (previous value) and 4 (from now)";
+    int keyBytes = length - KEY - ((options & TICKET) == 0 ? 0 : Long.BYTES);
+    if (keyBytes < 0 || keyLength(buffer, payload) != keyBytes) {
+      return "MALFORMED: WATCH has group, after, credit, options, a key, and with option 8 a token";
     }
     if (buffer.getLong(payload + AFTER) < 0) {
       return "MALFORMED: a watch begins after a version from 0 to 2^63 - 1";
     }
-    if (length - KEY > Operation.MAX_KEY_BYTES) {
-      return "TOO_LARGE: a key or prefix has at most 4096 bytes, this one has " + (length - KEY);
+    if (keyBytes > Operation.MAX_KEY_BYTES) {
+      return "TOO_LARGE: a key or prefix has at most 4096 bytes, this one has " + keyBytes;
     }
-    if (length == KEY && (options & PREFIX) == 0) {
+    if (keyBytes == 0 && (options & PREFIX) == 0) {
       return "MALFORMED: a key has 1 to 4096 bytes, this one has none";
     }
     return creditProblem(buffer.getInt(payload + CREDIT));
+  }
+
+  /** The length of a WATCH's key or prefix. */
+  public static int keyLength(ByteBuffer buffer, int payload) {
+    return buffer.getInt(payload + KEY_LENGTH);
+  }
+
+  /** The token of a well-formed WATCH; 0, which no ticket has, without {@link #TICKET}. */
+  public static long token(ByteBuffer buffer, int payload) {
+    boolean hasToken = (buffer.get(payload + OPTIONS) & TICKET) != 0;
+    return hasToken ? buffer.getLong(payload + KEY + keyLength(buffer, payload)) : 0;
   }
 
   /** The error for a credit, a u32; null if it is valid. */

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.wire.ResultCodes;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A lock has one holder, goes from one to the next in order, and fences off all others. */
@@ -96,6 +98,47 @@ final class LocksTest extends OneGroupFixture {
       assertEquals("FENCED 0", write(1));
       assertEquals("THEN " + value, run("GET l"));
     }
+  }
+
+  private MiniWatch waiter(long token) {
+    return new MiniWatch(cluster, leader, 100 + token, MiniWatch.ofTicket("l", token));
+  }
+
+  /** The number of changes that each watch has got so far. */
+  private static List<Integer> changes(List<MiniWatch> watches) {
+    watches.forEach(MiniWatch::news);
+    return watches.stream().map(watch -> watch.versions.size()).toList();
+  }
+
+  @Test
+  void aChangeWakesOnlyTheWaitersThatItConcerns() {
+    List<Long> tokens = Stream.generate(() -> lock(90_000)).limit(5).toList();
+    List<MiniWatch> waiters = tokens.stream().skip(1).map(this::waiter).toList();
+    MiniWatch plain = new MiniWatch(cluster, leader, 2, "l", MiniWatch.NOW, MiniWatch.PLENTY);
+    assertEquals(List.of(0), changes(List.of(plain)));
+
+    lock(90_000);
+    run("RENEW_LOCK l #" + tokens.getFirst());
+    run("RENEW_LOCK l #" + tokens.get(2));
+    assertEquals(List.of(0, 0, 0, 0), changes(waiters));
+    run("UNLOCK l #" + tokens.getFirst());
+    assertEquals(List.of(1, 0, 0, 0), changes(waiters), "the next holder");
+    run("UNLOCK l #" + tokens.get(3));
+    assertEquals(List.of(2, 0, 1, 0), changes(waiters), "the holder, and a lost ticket");
+    run("DEL l");
+    assertEquals(List.of(3, 1, 2, 1), changes(waiters));
+    assertEquals(List.of(6), changes(List.of(plain)));
+  }
+
+  @Test
+  void aWaiterWakesIfAllBeforeItExpireBeforeItsNextRenewal() {
+    lock(20_000);
+    lock(20_000);
+    long longLived = lock(90_000);
+    List<MiniWatch> waiters = List.of(waiter(lock(90_000)), waiter(lock(90_000)));
+    assertEquals(List.of(0, 0), changes(waiters));
+    run("UNLOCK l #" + longLived);
+    assertEquals(List.of(1, 0), changes(waiters));
   }
 
   @Test

@@ -32,9 +32,19 @@ final class MiniWatch {
   /** A key that ends with a star is a prefix. */
   MiniWatch(
       MiniCluster cluster, MiniServer server, long connection, String key, long after, int credit) {
+    this(cluster, server, connection, payload(key, after, credit));
+  }
+
+  MiniWatch(MiniCluster cluster, MiniServer server, long connection, Payload watch) {
     this.cluster = cluster;
     client = new MiniClient(cluster, server, connection);
-    sequence = client.send(ClientCommand.WATCH, payload(key, after, credit));
+    sequence = client.send(ClientCommand.WATCH, watch);
+  }
+
+  /** The watch of a lock waiter, from now on. */
+  static Payload ofTicket(String lock, long token) {
+    int options = WatchFrames.PREVIOUS | WatchFrames.FROM_NOW | WatchFrames.TICKET;
+    return new Payload().u64(1).u64(0).u32(PLENTY).u8(options).string(lock).u64(token);
   }
 
   static Payload payload(String key, long after, int credit) {

@@ -84,6 +84,18 @@ final class UsersTest {
   }
 
   @Test
+  void theTokenOfAWatchIsNoPartOfItsKey() {
+    cluster.raiseLevel(ClusterLevel.TWO);
+    UserTable table =
+        withAdmin(UserTable.OPEN)
+            .with(new RoleRow("r", List.of(new Grant(Permission.READ, 0, "ab"))));
+    assertEquals("OK", replace(0, table.with(table.users().getFirst().withRoles(List.of("r")))));
+    long token = (long) 'b' << 56;
+    assertEquals(CHANGES, at(1).ask(ClientCommand.WATCH, MiniWatch.ofTicket("ab", token)));
+    assertBegins(NOT_ALLOWED, at(1).ask(ClientCommand.WATCH, MiniWatch.ofTicket("a", token)));
+  }
+
+  @Test
   void aRestartedNodeServesNoStrangerWhileItReplaysItsLog() {
     cluster.raiseLevel(ClusterLevel.TWO);
     MiniClient writer = asServer();

@@ -34,7 +34,8 @@ final class WrongWatchesTest {
   void eachMistakeHasItsSentence() {
     assertTrue(
         client.ask(ClientCommand.WATCH, new Payload().u64(1)).startsWith("MALFORMED: WATCH has "));
-    assertTrue(watch(1, 0, 0, 8, "k").startsWith("MALFORMED: the options of WATCH are"));
+    assertTrue(watch(1, 0, 0, 8, "k").endsWith("with option 8 a token"));
+    assertTrue(watch(1, 0, 0, 16, "k").startsWith("MALFORMED: the options of WATCH are"));
     assertTrue(watch(1, -1, 0, 0, "k").startsWith("MALFORMED: a watch begins after a version"));
     assertEquals(
         "MALFORMED: a credit is at most 16 MiB, this one is 4294967295 bytes",

@@ -62,7 +62,7 @@ final class GroupHistoryTest implements GroupHistory.Clock {
   }
 
   private WatchCursor watch(String prefix, long after) {
-    WatchCursor.Reader to = new WatchCursor.Reader(1, readers.size(), false);
+    WatchCursor.Reader to = new WatchCursor.Reader(1, readers.size(), false, 0);
     WatchCursor cursor = history.watch(to, bytes(prefix), true, after);
     readers.add(new Reader(cursor, prefix, after, new ByteArrayOutputStream()));
     return cursor;

@@ -26,7 +26,7 @@ final class ReadyWatchesTest implements GroupHistory.Clock {
   }
 
   private WatchCursor watch(ByteBuffer key) {
-    WatchCursor watch = history.watch(new WatchCursor.Reader(1, 1, false), key, false, 0);
+    WatchCursor watch = history.watch(new WatchCursor.Reader(1, 1, false, 0), key, false, 0);
     watch.grant(100);
     return watch;
   }

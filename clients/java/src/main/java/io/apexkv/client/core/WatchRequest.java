@@ -33,25 +33,30 @@ public final class WatchRequest {
   private final int windowBytes;
   private final Turns turns;
 
+  /** Of a lock waiter, or 0. */
+  private final long token;
+
   private WatchRequest(
       byte[] key,
       int options,
       long version,
       @Nullable WatchPosition position,
       int windowBytes,
-      Turns turns) {
+      Turns turns,
+      long token) {
     this.key = key;
     this.options = options;
     this.version = version;
     this.position = position;
     this.windowBytes = windowBytes;
     this.turns = turns;
+    this.token = token;
   }
 
   /** Watches one key of 1 to 4,096 bytes. */
   public static WatchRequest key(byte[] key) {
     ClientRequest.checkKey(key);
-    return new WatchRequest(key.clone(), 0, NO_VERSION, null, USUAL_WINDOW_BYTES, Turns.NONE);
+    return new WatchRequest(key.clone(), 0, NO_VERSION, null, USUAL_WINDOW_BYTES, Turns.NONE, 0);
   }
 
   /** See {@link #key(byte[])}. */
@@ -66,7 +71,7 @@ public final class WatchRequest {
           "a prefix has at most 4096 bytes, this one has " + prefix.length);
     }
     return new WatchRequest(
-        prefix.clone(), WatchFrames.PREFIX, NO_VERSION, null, USUAL_WINDOW_BYTES, Turns.NONE);
+        prefix.clone(), WatchFrames.PREFIX, NO_VERSION, null, USUAL_WINDOW_BYTES, Turns.NONE, 0);
   }
 
   /** See {@link #prefix(byte[])}. */
@@ -74,10 +79,19 @@ public final class WatchRequest {
     return prefix(prefix.getBytes(UTF_8));
   }
 
+  /**
+   * Watches a lock for one of its waiters. Nodes may omit each change after which that ticket still
+   * waits behind one that lives until the waiter's next renewal.
+   */
+  public static WatchRequest ticket(String lock, long token) {
+    return new WatchRequest(
+        key(lock).key, 0, NO_VERSION, null, USUAL_WINDOW_BYTES, Turns.NONE, token);
+  }
+
   /** Each event also has the value that the key had before. */
   public WatchRequest withPrevious() {
     return new WatchRequest(
-        key, options | WatchFrames.PREVIOUS, version, position, windowBytes, turns);
+        key, options | WatchFrames.PREVIOUS, version, position, windowBytes, turns, token);
   }
 
   /**
@@ -96,12 +110,12 @@ public final class WatchRequest {
           "each group counts its own versions, so a prefix without a part in braces needs a"
               + " position such as 1:57,2:13");
     }
-    return new WatchRequest(key, options, version, null, windowBytes, turns);
+    return new WatchRequest(key, options, version, null, windowBytes, turns, token);
   }
 
   /** Goes on where an earlier watch of the same key or prefix was. */
   public WatchRequest after(WatchPosition position) {
-    return new WatchRequest(key, options, NO_VERSION, position, windowBytes, turns);
+    return new WatchRequest(key, options, NO_VERSION, position, windowBytes, turns, token);
   }
 
   /**
@@ -112,7 +126,7 @@ public final class WatchRequest {
     if (bytes < LEAST_WINDOW_BYTES || bytes > WatchFrames.MOST_CREDIT_BYTES) {
       throw new IllegalArgumentException("a window is 64 bytes to 16 MiB, this one is " + bytes);
     }
-    return new WatchRequest(key, options, version, position, bytes, turns);
+    return new WatchRequest(key, options, version, position, bytes, turns, token);
   }
 
   /**
@@ -120,7 +134,7 @@ public final class WatchRequest {
    * many groups holds one long change, and not one for each group. Default: all groups at once.
    */
   public WatchRequest withLongChangesInTurn() {
-    return new WatchRequest(key, options, version, position, windowBytes, Turns.OWN);
+    return new WatchRequest(key, options, version, position, windowBytes, Turns.OWN, token);
   }
 
   /**
@@ -129,7 +143,7 @@ public final class WatchRequest {
    * the next one. One that stops reading delays the long changes of the others.
    */
   public WatchRequest withLongChangesInSharedTurns() {
-    return new WatchRequest(key, options, version, position, windowBytes, Turns.SHARED);
+    return new WatchRequest(key, options, version, position, windowBytes, Turns.SHARED, token);
   }
 
   boolean sharesTurns() {
@@ -179,15 +193,20 @@ public final class WatchRequest {
   }
 
   /** A WATCH, without its header. */
-  ByteBuffer frame(long group, long after, boolean isFromNow, int creditBytes) {
+  ByteBuffer frame(long group, long after, boolean isFromNow, int creditBytes, boolean mayFilter) {
     int payload = ClientFrame.HEADER_BYTES;
-    return ByteBuffer.allocate(payload + WatchFrames.KEY + key.length)
+    int keyEnd = payload + WatchFrames.KEY + key.length;
+    boolean hasToken = mayFilter && token != 0;
+    ByteBuffer frame =
+        hasToken
+            ? ByteBuffer.allocate(keyEnd + Long.BYTES).putLong(keyEnd, token)
+            : ByteBuffer.allocate(keyEnd);
+    int moreOptions = (isFromNow ? WatchFrames.FROM_NOW : 0) | (hasToken ? WatchFrames.TICKET : 0);
+    return frame
         .putLong(payload + WatchFrames.GROUP, group)
         .putLong(payload + WatchFrames.AFTER, after)
         .putInt(payload + WatchFrames.CREDIT, creditBytes)
-        .put(
-            payload + WatchFrames.OPTIONS,
-            (byte) (options | (isFromNow ? WatchFrames.FROM_NOW : 0)))
+        .put(payload + WatchFrames.OPTIONS, (byte) (options | moreOptions))
         .putInt(payload + WatchFrames.KEY_LENGTH, key.length)
         .put(payload + WatchFrames.KEY, key);
   }
