@@ -10,6 +10,7 @@ final class CallQueue {
 
   private @Nullable Call first;
   private @Nullable Call last;
+  private int size;
 
   boolean isEmpty() {
     return first == null;
@@ -24,6 +25,7 @@ final class CallQueue {
       last.queueAfter = call;
     }
     last = call;
+    size++;
   }
 
   /** Removes and returns the first call, or null if there is none. */
@@ -34,6 +36,24 @@ final class CallQueue {
       remove(call);
     }
     return call;
+  }
+
+  /**
+   * Like {@link #poll}, but takes the last call if more than {@code backlog} wait, and the first
+   * one's deadline is too near (adaptive LIFO). Under overload, strict FIFO would serve only calls
+   * that are about to time out.
+   */
+  @Nullable
+  Call pollViable(int backlog, long minDeadlineNanos) {
+    Call newest = last;
+    if (size <= backlog
+        || first == null
+        || newest == null
+        || first.deadlineNanos >= minDeadlineNanos) {
+      return poll();
+    }
+    remove(newest);
+    return newest;
   }
 
   /** Removes a call that is in this queue. */
@@ -50,6 +70,7 @@ final class CallQueue {
     } else {
       after.queueBefore = before;
     }
+    size--;
     call.queue = null;
     call.queueBefore = null;
     call.queueAfter = null;

@@ -396,7 +396,7 @@ public final class ClientCore {
         learnLeader(call, link, ClientFrame.sender(frame, offset));
       }
       if (call.session != null) {
-        call.session.used(call);
+        call.session.used(call, nowNanos);
       }
       boolean own = call == describing;
       ClientCore.this.end(call, outcome);

@@ -28,6 +28,9 @@ final class Session {
   /** No later than the last use that the group is known to have noticed. */
   private long usedNanos;
 
+  /** How long the last answered sending took. */
+  private long latencyNanos;
+
   /**
    * @param openedNanos when the request that opened it was sent
    */
@@ -75,8 +78,15 @@ final class Session {
    * A call got its answer from the group, which noticed a use after its first sending: not after
    * its last one, since a repetition that gets an old answer is no use.
    */
-  void used(Call call) {
+  void used(Call call, long nowNanos) {
+    latencyNanos = nowNanos - call.sentNanos;
     usedNanos = Math.max(usedNanos, call.firstSentNanos);
+  }
+
+  /** Takes the next write to send from a queue; under overload, one that can finish in time. */
+  @Nullable
+  Call pollFrom(CallQueue queued, long nowNanos) {
+    return queued.pollViable(window, nowNanos + 2 * latencyNanos);
   }
 
   /** A call has its outcome. */

@@ -183,7 +183,7 @@ final class Writes {
       if (!session.hasRoom()) {
         return;
       }
-      Call call = lane.queued.poll();
+      Call call = session.pollFrom(lane.queued, nowNanos);
       if (call != null && nowNanos >= call.deadlineNanos) {
         core.expire(call); // it was never sent, and sending it now would only make it UNKNOWN
       } else if (call != null) {

@@ -120,6 +120,23 @@ class SessionsTest {
   }
 
   @Test
+  void atTwiceItsCapacityTheClusterGetsOnlyWritesThatCanFinish() {
+    ScriptedWorld world = ScriptedWorld.ready();
+    List<Ending> endings = new ArrayList<>();
+    int answers = 1000; // in five timeouts
+    for (int i = 0; i < answers; i++) {
+      endings.add(world.put("a"));
+      world.advance(5 * MILLI);
+      endings.add(world.put("b"));
+      world.advance(5 * MILLI);
+      world.answer(world.next(COMMAND), ClientAnswer.OK);
+    }
+    List<Outcome> outcomes = endings.stream().filter(Ending::isEnded).map(Ending::outcome).toList();
+    assertEquals(answers, outcomes.stream().filter(Outcome.Done.class::isInstance).count());
+    assertEquals(0, outcomes.stream().filter(Outcome.Unknown.class::isInstance).count());
+  }
+
+  @Test
   void aNumberThatWasGivenUpIsPassedOverSoThatItsCopiesCantBeAppliedLater() {
     ScriptedWorld world = ScriptedWorld.ready();
     Ending lost = world.put("lost");
