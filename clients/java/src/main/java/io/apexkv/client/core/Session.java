@@ -12,6 +12,8 @@ import io.apexkv.kernel.base.Nullable;
  */
 final class Session {
 
+  private static final int MIN_LIMIT = 64;
+
   private final long id;
   private final int window;
   private final long timeToLiveNanos;
@@ -28,6 +30,9 @@ final class Session {
   /** No later than the last use that the group is known to have noticed. */
   private long usedNanos;
 
+  /** The congestion window: how much of {@link #window} it uses now. */
+  private int limit;
+
   /** How long the last answered sending took. */
   private long latencyNanos;
 
@@ -37,6 +42,7 @@ final class Session {
   Session(long id, int window, long timeToLiveNanos, long openedNanos) {
     this.id = id;
     this.window = window;
+    this.limit = window;
     this.timeToLiveNanos = timeToLiveNanos;
     this.usedNanos = openedNanos;
   }
@@ -52,7 +58,7 @@ final class Session {
 
   /** Whether one more command fits the window. */
   boolean hasRoom() {
-    return next - lowest < window;
+    return next - lowest < limit;
   }
 
   boolean isIdle() {
@@ -83,10 +89,19 @@ final class Session {
     usedNanos = Math.max(usedNanos, call.firstSentNanos);
   }
 
+  /**
+   * Adapts the congestion window to a command that has just ended. While commands are slow, none
+   * replaces them. So a backlog waits in the client, and not where its writes would become UNKNOWN.
+   */
+  void adaptLimit(boolean wasSlow) {
+    long wanted = wasSlow ? Math.min(limit, next - lowest) : limit + 1;
+    limit = (int) Math.min(window, Math.max(MIN_LIMIT, wanted));
+  }
+
   /** Takes the next write to send from a queue; under overload, one that can finish in time. */
   @Nullable
   Call pollFrom(CallQueue queued, long nowNanos) {
-    return queued.pollViable(window, nowNanos + 2 * latencyNanos);
+    return queued.pollViable(limit, nowNanos + 2 * latencyNanos);
   }
 
   /** A call has its outcome. */

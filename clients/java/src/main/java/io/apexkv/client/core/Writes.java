@@ -69,6 +69,7 @@ final class Writes {
     Session session = call.session;
     if (session != null) {
       session.settle(call);
+      session.adaptLimit(call.firstSentNanos < nowNanos - settings.attemptTimeoutNanos() / 2);
       pump(lane(call.group), nowNanos);
     }
   }

@@ -14,6 +14,8 @@ import io.apexkv.kernel.wire.ClientCommand;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes under a session: numbers, the window, repetitions, expiry. */
 class SessionsTest {
@@ -119,9 +121,15 @@ class SessionsTest {
     assertEquals(3, world.sent.size());
   }
 
-  @Test
-  void atTwiceItsCapacityTheClusterGetsOnlyWritesThatCanFinish() {
-    ScriptedWorld world = ScriptedWorld.ready();
+  /** The cluster answers 200 writes within the timeout: more than one window, or less. */
+  @ParameterizedTest
+  @ValueSource(ints = {8, 1024})
+  void atTwiceItsCapacityTheClusterGetsOnlyWritesThatCanFinish(int window) {
+    ScriptedWorld world = new ScriptedWorld();
+    world.put("first");
+    world.describe(1, 1);
+    world.openSession(5, window, 60_000);
+    world.answer(world.next(COMMAND), ClientAnswer.OK);
     List<Ending> endings = new ArrayList<>();
     int answers = 1000; // in five timeouts
     for (int i = 0; i < answers; i++) {
