@@ -30,7 +30,7 @@ import io.netty.handler.codec.http2.Http2StreamChannelOption;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -50,7 +50,9 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   private boolean wantsRequest;
   private boolean hasReceivedAll;
   private boolean isDoneReading;
-  private @Nullable Future<?> deadline;
+
+  /** Set on the stream's event loop, before the request is delivered. */
+  private volatile @Nullable ScheduledFuture<?> deadline;
 
   // The state of the services' thread.
   private boolean hasSentHeaders;
@@ -210,6 +212,11 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   @Override
   public boolean isReady() {
     return stream.isWritable();
+  }
+
+  @Override
+  public long millisLeft() {
+    return deadline == null ? Long.MAX_VALUE : deadline.getDelay(TimeUnit.MILLISECONDS);
   }
 
   /**

@@ -219,7 +219,7 @@ final class EtcdCall<R> {
     refuseIf(served.authorizerOf(caller).allows(request) ? null : EtcdErrors.PERMISSION_DENIED);
     Completion guarded = outcome -> run(() -> completion.completed(outcome));
     if (staleReads == null) {
-      served.submit(request, guarded, this::hasEnded);
+      served.submit(request, guarded, () -> hasEnded ? 0 : replies.millisLeft());
     } else {
       staleReads.submit(request, guarded);
     }

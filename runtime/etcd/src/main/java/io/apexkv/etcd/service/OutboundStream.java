@@ -14,6 +14,11 @@ public interface OutboundStream<R> {
   /** Whether the transport is writable. After false, {@link InboundStream#ready} must follow. */
   boolean isReady();
 
+  /** The time until the caller's deadline, if it has one. */
+  default long millisLeft() {
+    return Long.MAX_VALUE;
+  }
+
   void send(R reply);
 
   /**

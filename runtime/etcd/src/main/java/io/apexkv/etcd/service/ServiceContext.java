@@ -29,7 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +38,7 @@ import java.util.function.Supplier;
  */
 final class ServiceContext {
 
-  private static final long TICK_MILLIS = 100;
+  static final long TICK_MILLIS = 100;
 
   /** When serializable reads stop waiting for the leader. */
   private static final int STALE_READ_TICKS = 10;
@@ -193,9 +193,9 @@ final class ServiceContext {
   }
 
   /** The completion runs later, on the services' thread. */
-  void submit(ClientRequest request, Completion completion, BooleanSupplier isCancelled) {
+  void submit(ClientRequest request, Completion completion, LongSupplier millisLeft) {
     if (request.storesHistory()) {
-      writeThrottle.submit(request, completion, isCancelled);
+      writeThrottle.submit(request, completion, millisLeft);
     } else {
       send(request, completion);
     }

@@ -6,6 +6,7 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.history.HistorySender;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Backpressure for writes that store data: sends them only as fast as nodes and watches keep up.
@@ -21,8 +22,11 @@ final class WriteThrottle {
 
   static final int MAX_TICKS = 50;
 
+  private static final Outcome REFUSAL =
+      new Outcome.Failed("BUSY: values come faster than the nodes store them");
+
   private record QueuedWrite(
-      ClientRequest request, Completion completion, BooleanSupplier isCancelled, long sinceTick) {}
+      ClientRequest request, Completion completion, LongSupplier millisLeft, long sinceTick) {}
 
   private final ArrayDeque<QueuedWrite> waiting = new ArrayDeque<>();
   private final HistorySender cluster;
@@ -36,9 +40,15 @@ final class WriteThrottle {
     this.watchesLag = watchesLag;
   }
 
-  /** Queues a write. A cancelled write is not sent: it could overwrite its caller's next write. */
-  void submit(ClientRequest request, Completion completion, BooleanSupplier isCancelled) {
-    waiting.addLast(new QueuedWrite(request, completion, isCancelled, ticks));
+  /**
+   * Queues a write. A cancelled write is not sent: it could overwrite its caller's next write. Nor
+   * is one that has waited for three quarters of its time: under overload, every write would be
+   * sent just before its deadline, and none would succeed.
+   *
+   * @param millisLeft until the caller's deadline; 0 once it has cancelled
+   */
+  void submit(ClientRequest request, Completion completion, LongSupplier millisLeft) {
+    waiting.addLast(new QueuedWrite(request, completion, millisLeft, ticks));
     drain();
   }
 
@@ -46,10 +56,7 @@ final class WriteThrottle {
   void tick() {
     ticks++;
     while (!waiting.isEmpty() && ticksOfFirst() >= MAX_TICKS) {
-      waiting
-          .removeFirst()
-          .completion()
-          .completed(new Outcome.Failed("BUSY: values come faster than the nodes store them"));
+      waiting.removeFirst().completion().completed(REFUSAL);
     }
     drain();
   }
@@ -68,7 +75,12 @@ final class WriteThrottle {
   }
 
   private void send(QueuedWrite write) {
-    if (write.isCancelled().getAsBoolean()) {
+    long millisLeft = write.millisLeft().getAsLong();
+    if (millisLeft <= 0) {
+      return;
+    }
+    if (millisLeft < (ticks - write.sinceTick()) * ServiceContext.TICK_MILLIS / 3) {
+      write.completion().completed(REFUSAL);
       return;
     }
     int bytes = write.request().bytes();

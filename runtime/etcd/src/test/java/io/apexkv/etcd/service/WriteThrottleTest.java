@@ -1,6 +1,7 @@
 package io.apexkv.etcd.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
@@ -17,13 +18,13 @@ class WriteThrottleTest {
   private final List<Completion> sent = new ArrayList<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private boolean watchesLag;
-  private boolean haveCallersLeft;
+  private long millisLeft = Long.MAX_VALUE;
   private final WriteThrottle queue =
       new WriteThrottle((_, completion) -> sent.add(completion), () -> watchesLag);
 
   private void write(int count, int bytes) {
     for (int i = 0; i < count; i++) {
-      queue.submit(ClientRequest.history(true, true, bytes), outcomes::add, () -> haveCallersLeft);
+      queue.submit(ClientRequest.history(true, true, bytes), outcomes::add, () -> millisLeft);
     }
   }
 
@@ -60,6 +61,21 @@ class WriteThrottleTest {
   }
 
   @Test
+  void aWriteThatHasWaitedForMostOfItsTimeYieldsToAYoungerOne() {
+    write(FITTING + 1, MIB);
+    tick(30);
+    write(1, 100);
+    assertEquals(FITTING, sent.size());
+
+    millisLeft = 900;
+    Outcome answer = new Outcome.Unknown("TIMEOUT: no answer");
+    sent.getFirst().completed(answer);
+    assertEquals(2, outcomes.size());
+    assertInstanceOf(Outcome.Failed.class, outcomes.getLast());
+    assertEquals(FITTING + 1, sent.size());
+  }
+
+  @Test
   void writersWaitUntilTheWatchesHaveCaughtUp() {
     watchesLag = true;
     write(3, 100);
@@ -75,7 +91,7 @@ class WriteThrottleTest {
   void aWriteIsNotSentAfterItsCallerHasLeft() {
     watchesLag = true;
     write(1, 100);
-    haveCallersLeft = true;
+    millisLeft = 0;
     tick(WriteThrottle.TICKS_FOR_WATCHES);
     assertEquals(0, sent.size());
   }
