@@ -70,4 +70,14 @@ public final class LongLongMap extends LongTable {
   void clearValue(int entry) {
     values[entry] = missing;
   }
+
+  /** Whether both maps have the same keys and values. */
+  public boolean hasSameEntries(LongLongMap other) {
+    for (int entry = first(); entry >= 0; entry = next(entry)) {
+      if (!other.containsKey(keyAt(entry)) || other.get(keyAt(entry)) != valueAt(entry)) {
+        return false;
+      }
+    }
+    return size() == other.size();
+  }
 }

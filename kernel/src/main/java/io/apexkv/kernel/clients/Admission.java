@@ -7,6 +7,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Objects;
@@ -277,5 +278,30 @@ public final class Admission {
     visitor.accept("forwarded bytes", forwardedBytes);
     visitor.accept("buffered bytes", keptBytes);
     visitor.accept("held bytes", heldBytes);
+  }
+
+  /** Checks the totals against the connections, and each connection against its limits. */
+  public void audit() {
+    long ofClients = 0;
+    long requests = 0;
+    for (int i = connections.first(); i >= 0; i = connections.next(i)) {
+      Connection each = connections.valueAt(i);
+      if (each.id > 0) {
+        ofClients += each.keptBytes;
+        requests += each.pendingRequests;
+        int divisor = each.paused ? 2 : 1;
+        boolean isAbove =
+            each.pendingBytes > limits.connectionBytes() / divisor
+                || each.keptBytes > keptBound / divisor;
+        Check.that(each.paused == isAbove, "a client is paused exactly while it uses too much");
+        Check.that(
+            Integer.signum(each.pendingBytes) == Integer.signum(each.pendingRequests)
+                && each.heldRequests >= 0
+                && each.heldRequests <= each.pendingRequests,
+            "a connection's bytes and held requests belong to its pending requests");
+      }
+    }
+    Check.that(ofClients == keptBytes, "buffered bytes add up", keptBytes);
+    Check.that(requests <= pendingRequests, "pending requests add up", pendingRequests);
   }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
@@ -23,6 +24,9 @@ public final class ConnectionPermissions {
 
   /** The user table from which the current permissions were computed. */
   private @Nullable UserTable table = UserTable.OPEN;
+
+  /** For {@link #audit}, because a revoked connection is soon gone. */
+  private boolean hasRevokedNeedlessly;
 
   public ConnectionPermissions(
       UserService users, Admission admission, AnswerOrder order, WatchService watches) {
@@ -78,6 +82,7 @@ public final class ConnectionPermissions {
     if (permissions.covers(connection.permissions)) {
       connection.permissions = permissions;
     } else {
+      hasRevokedNeedlessly |= permissionsOf(who).covers(connection.permissions);
       revoke(connection);
     }
   }
@@ -87,5 +92,20 @@ public final class ConnectionPermissions {
     connection.isRevoked = true;
     watches.closed(connection.id);
     order.close(connection.id);
+  }
+
+  /** Checks each connection's permissions against the user table. */
+  @SuppressWarnings("ReferenceEquality") // a table never changes
+  public void audit() {
+    Check.that(!hasRevokedNeedlessly, "a connection is closed only if it loses a permission");
+    Check.that(table == users.table(), "connections follow the newest user table");
+    admission.forEachClient(
+        each -> {
+          Permissions granted = each.isRevoked ? Permissions.NONE : permissionsOf(each.who);
+          Check.that(
+              granted.covers(each.permissions) && each.permissions.covers(granted),
+              "a connection has the permissions of its user and secret",
+              each.who.user());
+        });
   }
 }

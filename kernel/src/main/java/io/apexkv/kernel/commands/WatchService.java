@@ -6,6 +6,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -401,5 +402,26 @@ public final class WatchService implements CommandHandler {
     }
     visitor.accept("watches", (long) count);
     visitor.accept("watches in quotas", charged);
+  }
+
+  /** Checks the quota counters against the watches and their limits. */
+  public void audit() {
+    LongLongMap recounted = new LongLongMap(0);
+    int limit = knobs.get(Knob.NODE_WATCHES);
+    int total = 0;
+    for (int i = owners.first(); i >= 0; i = owners.next(i)) {
+      Owner each = owners.valueAt(i);
+      int sum = 0;
+      for (WatchCursor watch : each.watches.values()) {
+        sum += weight(watch.keyLength());
+      }
+      Check.that(!admission.hasLeft(owners.keyAt(i)), "watches end with their connection");
+      Check.that(each.count == sum, "a connection's watches add up", each.count);
+      Check.that(each.watches.size() == 1 || sum <= limit / 4, "a connection keeps its limit", sum);
+      recounted.put(each.share, recounted.get(each.share) + sum);
+      total += sum;
+    }
+    Check.that(count == total && total <= limit, "a node counts and limits its watches", count);
+    Check.that(recounted.hasSameEntries(countsOfShares), "each caller's watches add up");
   }
 }

@@ -49,6 +49,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A whole server as one state machine: Raft groups over one log, their contents, and their clients.
@@ -552,6 +553,28 @@ public final class Kernel implements Inputs {
     visitor.accept("bytes of read sets", frontend.readSets.bytes());
     visitor.accept("pending reads", replicas.services.reads().size());
     visitor.accept("bytes of accepted entries", storage.slabs.acceptedBytes());
+  }
+
+  /**
+   * Recomputes counters, caches and indexes from their sources, between two flushes. It changes
+   * nothing. It visits every item in memory, so only the simulator calls it.
+   *
+   * @throws io.apexkv.kernel.base.InvariantViolation at the first difference
+   */
+  public void audit() {
+    clients.admission.audit();
+    frontend.entitlements.audit();
+    frontend.watches.audit();
+    replicas.services.audit();
+    QuorumNode local = replicas.keyspaces.node();
+    if (local != null) {
+      local.audit();
+    }
+  }
+
+  /** See {@link Wal#locate}. */
+  public void locateEntry(long group, long index, ObjLongConsumer<FileId> visitor) {
+    wal.locate(group, index, visitor);
   }
 
   /** What the node is doing. */

@@ -480,4 +480,9 @@ public final class QuorumNode {
     }
     return Math.min(tickAtNanos, cleaner.nextDeadlineNanos());
   }
+
+  /** See {@link Registers#audit}. */
+  public void audit() {
+    registers.audit();
+  }
 }

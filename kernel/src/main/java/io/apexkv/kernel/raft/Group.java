@@ -731,4 +731,9 @@ public final class Group {
     invariants.stepped(view, log);
     activity.happened();
   }
+
+  /** See {@link RaftLog#audit}. */
+  public void audit() {
+    log.audit();
+  }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
@@ -202,6 +203,19 @@ public final class GroupServices {
   public long durableVersion(long group) {
     GroupService service = get(group);
     return service.applied() <= service.raft().view().durableIndex() ? service.version() : 0;
+  }
+
+  /** Checks each group's log, memtable and sessions, and the quota of cached results. */
+  public void audit() {
+    CachedResultUsage recounted = new CachedResultUsage();
+    for (int i = services.first(); i >= 0; i = services.next(i)) {
+      GroupService each = services.valueAt(i);
+      each.state().engine().audit(_ -> {});
+      each.state().sessions().audit(recounted);
+      each.newSessions().audit();
+      each.raft().audit();
+    }
+    Check.that(recounted.agreesWith(resultUsage), "each caller's cached results add up");
   }
 
   /** The progress of a group's current replica. Watches briefly outlive a dropped replica. */

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.clients.Connection;
@@ -216,5 +217,11 @@ public final class NewSessions {
         + " within "
         + periodMillis
         + " ms; use the ones that it has, or try again later";
+  }
+
+  /** Checks the count of opening sessions against the log. */
+  void audit() {
+    long unapplied = raft.view().lastIndex() - raft.view().appliedIndex();
+    Check.that(opening >= 0 && opening <= unapplied, "each opening session has an entry", opening);
   }
 }

@@ -25,4 +25,9 @@ public final class CachedResultUsage {
       bytesByQuotaKey.put(quotaKey, sum);
     }
   }
+
+  /** Whether both charge each owner the same bytes. */
+  public boolean agreesWith(CachedResultUsage other) {
+    return bytesByQuotaKey.hasSameEntries(other.bytesByQuotaKey);
+  }
 }

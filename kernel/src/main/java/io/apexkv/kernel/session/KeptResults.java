@@ -150,4 +150,17 @@ public final class KeptResults {
   private int lengthIn(long slot) {
     return slabs.buffer(slot).getInt(Records.offset(slot) + LENGTH);
   }
+
+  /** What a session adds to {@link #savedBytes}. It also charges the session's slots. */
+  long recount(SessionRow row, CachedResultUsage usage) {
+    long saved = 0;
+    for (long number = row.lowest(); number < row.lowest() + (1L << row.answerBits()); number++) {
+      if (row.answer(number) == IN_SLOT) {
+        int slotLength = lengthIn(row.result(number));
+        usage.add(row.id(), slotLength);
+        saved += SavedSession.FIXED_BYTES + slotLength;
+      }
+    }
+    return saved;
+  }
 }

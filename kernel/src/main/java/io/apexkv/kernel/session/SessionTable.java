@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.store.Records;
 import io.apexkv.kernel.store.Slabs;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The open sessions of one group. Changed only by applying entries in log order.
@@ -441,5 +442,31 @@ public final class SessionTable {
     order().remove(row);
     records.remove(id);
     rowId = NO_SESSION;
+  }
+
+  /** Checks the eviction order and the totals against the sessions, and charges their results. */
+  public void audit(CachedResultUsage usage) {
+    SessionRow each = new SessionRow();
+    int listed = 0;
+    long savedBytes = 0;
+    for (UseOrder list : List.of(fresh, worked)) {
+      long previous = Records.NONE;
+      long previousMillis = Long.MIN_VALUE;
+      for (long at = list.oldest(); at != Records.NONE; previous = at, at = each.newer()) {
+        each.pointAt(records, at);
+        Check.that(records.find(each.id()) == at, "a listed session is in the table");
+        Check.that(
+            each.older() == previous && each.usedMillis() >= previousMillis,
+            "sessions are listed in the order of their last use");
+        Check.that(
+            previous != Records.NONE || list.oldestLivesUntilMillis() == each.livesUntilMillis(),
+            "the next expiry is that of the oldest session");
+        previousMillis = each.usedMillis();
+        savedBytes += results.recount(each, usage);
+        listed++;
+      }
+    }
+    Check.that(listed == size(), "each session is listed", listed);
+    Check.that(savedBytes == results.savedBytes(), "cached results add up", savedBytes);
   }
 }

@@ -224,4 +224,9 @@ public interface Engine extends Keys, Snapshottable {
     DiskTier tables = diskTier();
     return tables != null && tables.hasGivenUp();
   }
+
+  /** Checks the memtable's indexes and totals. The visitor gets its items, including tombstones. */
+  default void audit(Consumer<ValueRef> visitor) {
+    memtable().audit(visitor);
+  }
 }

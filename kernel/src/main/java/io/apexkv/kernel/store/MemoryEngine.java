@@ -2,10 +2,12 @@ package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.LongLongMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * An engine that keeps everything in memory: a {@link HashTable} of items in {@link Slabs}, and
@@ -228,7 +230,7 @@ public final class MemoryEngine implements Engine {
     return pointAt(expiring.first(), value);
   }
 
-  /** For tests of the expiry order. */
+  /** For checks of the expiry order. */
   boolean nextToExpire(ValueRef value) {
     return pointAt(expiring.after(value.buffer(), value.item()), value);
   }
@@ -557,6 +559,44 @@ public final class MemoryEngine implements Engine {
 
   private int itemBytes(long address) {
     return Items.bytes(slabs.buffer(address), Blocks.offset(address));
+  }
+
+  /** Checks the hash table, the expiry and lease indexes and the totals against the key order. */
+  @Override
+  public void audit(Consumer<ValueRef> visitor) {
+    ValueRef each = new ValueRef();
+    ValueRef found = new ValueRef();
+    LongLongMap leaseKeys = new LongLongMap(0);
+    long items = 0;
+    long itemBytes = 0;
+    long renewableBytes = 0;
+    long expiringItems = 0;
+    for (boolean has = firstFrom(KeySpan.OPEN, 0, 0, each); has; has = step(false, each)) {
+      Check.that(locate(each) >= 0, "the hash table has each ordered key");
+      Check.that(
+          items++ == 0 || found.compareKey(each.buffer(), each.keyOffset(), each.keyLength()) < 0,
+          "keys ascend");
+      found.set(each);
+      visitor.accept(each);
+      itemBytes += each.itemBytes();
+      renewableBytes += each.isRenewable() ? each.itemBytes() : 0;
+      expiringItems += each.expiresAtMillis() == Items.NEVER ? 0 : 1;
+      if (each.lease() != Items.NO_LEASE) {
+        leaseKeys.put(each.lease(), leaseKeys.get(each.lease()) + 1);
+      }
+    }
+    Check.that(items == size && itemBytes == storedBytes, "a memtable's items add up", items);
+    Check.that(renewableBytes == expiring.renewableBytes(), "renewable items add up");
+    long dueMillis = firstExpiryMillis();
+    for (boolean has = firstToExpire(each); has; has = nextToExpire(each)) {
+      Check.that(each.expiresAtMillis() >= dueMillis, "expiry times ascend", dueMillis);
+      dueMillis = each.expiresAtMillis();
+      expiringItems--;
+    }
+    Check.that(expiringItems == 0, "the expiry index has each item with a TTL", expiringItems);
+    for (long lease : leaseKeys.keysAscending()) {
+      Check.that(keysOfLease(lease) == leaseKeys.get(lease), "the lease index has each leased key");
+    }
   }
 
   /** For tests of the table's invariants. */

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum.storage;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.Ahead;
@@ -195,6 +196,38 @@ public final class Registers {
 
   public void removeIfEmpty(int keyspace) {
     shelves.removeIfEmpty(keyspace);
+  }
+
+  /** Checks the summaries against the items. Copies count only while all are in memory. */
+  public void audit() {
+    if (!isReady()) {
+      return; // the engine may be half cleared or loaded
+    }
+    KeyspaceSummaries recounted = new KeyspaceSummaries();
+    long[] residentItems = {0};
+    engine.audit(
+        each -> {
+          ByteBuffer in = each.buffer();
+          int key = each.keyOffset();
+          residentItems[0] += each.isTombstone() ? 0 : 1;
+          if (!each.isTombstone() && StoredKey.area(in, key) != StoredKey.NOTE) {
+            Shelf summary = shelf(StoredKey.keyspace(in, key));
+            boolean isDeletedCopy =
+                StoredKey.area(in, key) == StoredKey.COPY
+                    && Stamp.isTombstone(RegisterOp.origin(each));
+            Check.that(
+                summary != null
+                    && each.changed() <= summary.newestTime()
+                    && (!isDeletedCopy || each.changed() >= summary.oldestTombstone()),
+                "a summary's times bound those of its items");
+            recounted
+                .of(StoredKey.keyspace(in, key))
+                .count(1, in, key, each.keyLength(), each.changed(), RegisterOp.origin(each));
+          }
+        });
+    for (long id : keyspaces()) {
+      shelves.of((int) id).audit(recounted.of((int) id), residentItems[0] == engine.size());
+    }
   }
 
   /** Takes the hashes of the keys that will soon be read. */

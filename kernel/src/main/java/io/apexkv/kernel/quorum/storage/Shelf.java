@@ -1,11 +1,13 @@
 package io.apexkv.kernel.quorum.storage;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * A summary of what a server stores of one keyspace. It follows from the items alone, unless it
@@ -178,6 +180,20 @@ public final class Shelf {
 
   boolean isEmpty() {
     return keys + tombstones + hints == 0 && note.epoch() == 0 && !hasLosses();
+  }
+
+  /** Checks this summary against a new one of the items in memory. */
+  void audit(Shelf resident, boolean hasAllCopies) {
+    long uncounted = keys + tombstones;
+    for (long count : copied) {
+      uncounted -= count;
+    }
+    Check.that(uncounted == 0, "partitions add up", uncounted);
+    Check.that(Arrays.equals(hinted, resident.hinted) && hints == resident.hints, "hints add up");
+    if (hasAllCopies && !hasLosses()) {
+      Check.that(keys == resident.keys && tombstones == resident.tombstones, "copies add up");
+      Check.that(Arrays.equals(leafDigests, resident.leafDigests), "Merkle leaves match the items");
+    }
   }
 
   // After a loss of writes.

@@ -576,6 +576,22 @@ public final class RaftLog {
     durableIndex = lastIndex;
   }
 
+  /** Checks the terms and configurations against the entries in memory. */
+  public void audit() {
+    EntryRef entry = new EntryRef();
+    for (long at = lastIndex; entry(at, entry); at--) {
+      Check.that(
+          EntryCodec.term(entry.buffer(), entry.offset()) == termAt(at),
+          "an entry has the term of its run",
+          at);
+      Check.that(
+          (EntryCodec.kind(entry.buffer(), entry.offset()) == EntryCodec.CONFIGURATION)
+              == (configurations.at(at).index() == at),
+          "the known configurations are those in the log",
+          at);
+    }
+  }
+
   private boolean follows(long position, int length, long next) {
     long nextPosition = index.position(next);
     return nextPosition == position + length && tail.sameChunk(position, nextPosition);

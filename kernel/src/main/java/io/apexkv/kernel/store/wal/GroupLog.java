@@ -283,4 +283,11 @@ final class GroupLog {
     }
     return content.withHardStates(rows);
   }
+
+  /** Where a read of an entry begins; -1 unless the shared log has it in its usual place. */
+  long searchPosition(long entry) {
+    return index.holes().positionOf(entry) == LogHoles.USUAL && index.isLogged(entry)
+        ? index.positionOf(index.markOf(entry))
+        : -1;
+  }
 }

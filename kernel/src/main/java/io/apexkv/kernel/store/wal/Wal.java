@@ -21,6 +21,7 @@ import io.apexkv.kernel.store.superblock.SuperblockPair;
 import io.apexkv.kernel.store.superblock.SuperblockStore;
 import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The write-ahead log of a node: one for all its groups, written in batches, of which at most one
@@ -468,6 +469,14 @@ public final class Wal implements LogGauge {
   public void read(long group, long index, int maxBytes, ReadHandler handler) {
     Known.value(logReader, "reads come after recovery")
         .read(group(group), index, maxBytes, handler);
+  }
+
+  /** Tells the file and offset at which {@link #read} would search, if that is in a segment. */
+  public void locate(long group, long index, ObjLongConsumer<FileId> visitor) {
+    long position = group(group).searchPosition(index);
+    if (position >= 0) {
+      visitor.accept(segments().file(LogIndex.segmentOf(position)), LogIndex.offsetOf(position));
+    }
   }
 
   /** A handler calls this to keep its entries; nothing else is read until {@link #endRead}. */

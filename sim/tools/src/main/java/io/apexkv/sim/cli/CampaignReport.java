@@ -14,6 +14,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -102,7 +104,11 @@ final class CampaignReport {
 
   private static void printExemptions(PrintWriter out, Totals totals) {
     if (!totals.exemptions().isEmpty()) {
-      Reports.counts(out, "seeds by exemption", totals.exemptions());
+      Map<String, Long> used = new TreeMap<>(totals.exemptions());
+      used.values().removeIf(seeds -> seeds == 0);
+      if (!used.isEmpty()) {
+        Reports.counts(out, "seeds by exemption", used);
+      }
       long skipping = totals.seedsSkippingCheckClass();
       out.println(
           String.format(

@@ -49,6 +49,7 @@ public enum Checker {
   ROOM("room", false, Set.of(), Set.of()),
   TABLES("tables", false, Set.of(), Set.of()),
   LEAKS("leaks", false, Set.of(), Set.of()),
+  AUDIT("audit", false, Set.of(), Set.of()),
   BUSY_LOOP("busy-loop", false, Set.of(), Set.of()),
   VALIDATION("validation", false, Set.of(), Set.of()),
   DECODERS("decoders", false, Set.of(), Set.of()),

@@ -116,7 +116,7 @@ class MutantCatalogTest {
       quoteCharacter = '"',
       textBlock =
           """
-          durability  | durable      | 5: unknown check 'durable'. Use one of: authorized,
+          durability  | durable      | 5: unknown check 'durable'. Use one of: audit, authorized,
           durability  | log-matching | 5: the check 'log-matching' cannot hunt a mutant alone
           power-loss  | flood        | 6: unknown fault family 'flood'
           rule:       | law:         | 4: found 'law: Doors open.', expected 'bug:'

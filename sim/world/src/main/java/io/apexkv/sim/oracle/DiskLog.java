@@ -262,6 +262,32 @@ final class DiskLog {
     return batch.bytes();
   }
 
+  /**
+   * The term of the first copy of an entry in a segment, from an offset on; 0 if the intact batches
+   * end before one.
+   */
+  long firstTermFrom(FileId file, long offset, int group, long index) {
+    DiskSectors.Batch batch = sectors.readBatch(image, file, offset);
+    for (long next = offset; batch != null; batch = sectors.readBatch(image, file, next)) {
+      ByteBuffer in = batch.payload();
+      int at = BATCH_HEADER_BYTES + in.getInt(56) * DIRECTORY_ROW_BYTES;
+      for (; at < in.getInt(8); at += RECORD_HEADER_BYTES + in.getInt(at + 4)) {
+        int body = at + RECORD_HEADER_BYTES;
+        boolean hasEntries = in.get(at) == ENTRIES && in.getLong(at + 8) == group;
+        long skipped = hasEntries ? index - in.getLong(body) : -1;
+        if (skipped >= 0 && skipped < in.getInt(body + 8)) {
+          int entry = body + 16;
+          for (; skipped > 0; skipped--) {
+            entry += ENTRY_HEADER_BYTES + in.getInt(entry);
+          }
+          return in.getLong(entry + 8);
+        }
+      }
+      next += batch.bytes();
+    }
+    return 0;
+  }
+
   /** The log of a group begins behind an entry. */
   private void begin(int group, long index, long term) {
     voidTo[group] = 0;

@@ -75,6 +75,11 @@ public final class Durability extends Oracle {
     return disks[node - 1].of(group);
   }
 
+  /** See {@link DiskLog#firstTermFrom}. */
+  long firstTermFrom(int node, FileId file, long offset, int group, long index) {
+    return disks[node - 1].firstTermFrom(file, offset, group, index);
+  }
+
   /** A parked file on the disk of a node; null unless it is whole. */
   @Nullable
   ParkedFileImage parked(int node, FileId file) {

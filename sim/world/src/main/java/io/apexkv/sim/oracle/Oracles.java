@@ -157,6 +157,11 @@ public final class Oracles implements WorldObserver {
     lossListeners.add(listener);
   }
 
+  /** The term that a node would read for an entry, if it searched from a WAL offset; else 0. */
+  public long termOnDisk(int node, FileId file, long offset, int group, long index) {
+    return durability.firstTermFrom(node, file, offset, group, index);
+  }
+
   /** How many (group, term) had a leader. */
   public long leaderTerms() {
     return oneLeader.terms();

@@ -87,7 +87,9 @@ public enum FaultTrigger {
   /** The COLLECT of a cross-partition read is in flight. */
   READ_COLLECT,
   /** Its VALIDATE is in flight. */
-  READ_VALIDATE;
+  READ_VALIDATE,
+  /** A leader has appended a configuration, which no follower has yet. */
+  CONFIGURING;
 
   /** How many election timeouts a fault waits at most. */
   public static final int MAX_WAIT_TIMEOUTS = 4;

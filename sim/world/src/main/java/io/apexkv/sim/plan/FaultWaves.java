@@ -104,6 +104,7 @@ final class FaultWaves {
       }
       if (drawn.stream().anyMatch(fault -> fault.kind() == FaultKind.PARTITION)) {
         isolateAtStep(safetyNanos);
+        isolateAtConfigurations(safetyNanos);
       }
     }
     if (cluster.spares() > 0) {
@@ -234,6 +235,15 @@ final class FaultWaves {
               0,
               0,
               hasJobs ? FaultTrigger.MID_JOB : oneOf(steps)));
+    }
+  }
+
+  /** Isolates leaders for an election, so that their logs conflict from a configuration on. */
+  private void isolateAtConfigurations(long safetyNanos) {
+    long nanos = FOLLOW_UP_TIMEOUTS * electionNanos;
+    for (long at = MARGIN_NANOS; at < safetyNanos && cluster.spares() > 0; at += 3 * nanos) {
+      placed.add(
+          new Fault(FaultKind.PARTITION, at, at + nanos, 0, 1, 0, 0, FaultTrigger.CONFIGURING));
     }
   }
 

@@ -196,6 +196,7 @@ public enum Profile {
       new Focus()
           .always(SwarmOption.MEMBERSHIP)
           .sometimes(LOST_MAJORITY)
+          .alwaysFault(PARTITION)
           .faults(DEPOSE, ONE_WAY_PARTITION, DROP, DELAY, POWER_LOSS, STOP)
           .steps(RECONFIGURING, DROPPING, SUSPECTING, HANDING_OVER, FETCHING)),
   LOG(
@@ -260,6 +261,7 @@ public enum Profile {
       new Focus()
           .always(KEYSPACES, SwarmOption.MEMBERSHIP)
           .groups(1, 1)
+          .alwaysFault(PARTITION)
           .faults(DROP, DELAY, REORDER, ONE_WAY_PARTITION, CLOCK_STEP)
           .steps(RECONFIGURING, ANTI_ENTROPY, COORDINATING, PURGING)),
   UPGRADES(

@@ -3,6 +3,7 @@ package io.apexkv.sim.run;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
+import io.apexkv.sim.feature.audit.AuditFeature;
 import io.apexkv.sim.feature.cost.CostFeature;
 import io.apexkv.sim.feature.crosspartition.CrossPartitionFeature;
 import io.apexkv.sim.feature.diskspace.DiskSpaceFeature;
@@ -81,6 +82,7 @@ public final class Features {
           RejectionFeature.KIND,
           ValidationFeature.KIND,
           LeakFeature.KIND,
+          AuditFeature.KIND,
           DecoderFeature.KIND,
           RetryFeature.KIND);
 

@@ -17,6 +17,7 @@ final class ProtocolSteps {
   static FaultTrigger ofEvent(Trace event) {
     return switch (event) {
       case TRUNCATED, CONFLICT -> FaultTrigger.TRUNCATING;
+      case CONFIGURATION -> FaultTrigger.CONFIGURING;
       case SNAPSHOT_FETCHED -> FaultTrigger.INSTALLED;
       case MERGED -> FaultTrigger.COMPACTED;
       case SESSION_OPENED, SESSION_EXPIRED, DUPLICATE_ANSWERED -> FaultTrigger.SESSION_CHANGE;

@@ -8,8 +8,13 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.feature.Feature;
@@ -30,6 +35,9 @@ import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
+import io.apexkv.sim.world.WriteStamp;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +165,9 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
     }
     world.observe(new KeyspaceDetector(world));
     world.observe(this);
+    if (context.isOn(QuestionIds.NAME)) {
+      world.observe(new QuestionIds());
+    }
   }
 
   /**
@@ -192,6 +203,45 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
         }
       }
     }
+  }
+
+  /**
+   * A strict answer needs its stamp on R or W copies when it leaves the coordinator. A later read
+   * rarely shows that it was not, because the missing writes arrive soon.
+   */
+  @Override
+  public void answered(SimNode node, ByteBuffer request, ByteBuffer answer) {
+    int at = ClientFrame.HEADER_BYTES;
+    if (ClientFrame.command(answer, 0) != ClientAnswer.STAMPED
+        || (answer.get(at + KeyspaceFrames.FLAGS_AT) & KeyspaceFrames.SLOPPY) != 0) {
+      return;
+    }
+    WriteStamp stamp =
+        new WriteStamp(answer.getLong(at), answer.getInt(at + KeyspaceFrames.ORIGIN_AT));
+    String name = text(request, at);
+    int operation = at + Integer.BYTES + name.length();
+    boolean isRead = request.get(operation) == ClientCommand.GET;
+    String check = isRead ? "no-going-back" : "newest";
+    for (UsedKeyspace keyspace : kept()) {
+      int id = keyspace.steward().id();
+      if (keyspace.name().equals(name) && id != 0 && !stamp.isAbsent() && context.isOn(check)) {
+        String key = text(request, operation + 1);
+        long copies = removals.copiesWith(new StoredWrite(id, false, key, stamp, ""));
+        KeyspaceSettings settings = keyspace.history().settings();
+        if (copies < (isRead ? settings.read() : settings.write())) {
+          throw new Violation(
+              check,
+              ("in '" + name + "', node " + node.id() + " answers for " + key + " with " + stamp)
+                  + (", but the copies with that write or a newer one are only " + copies));
+        }
+      }
+    }
+  }
+
+  private static String text(ByteBuffer frame, int at) {
+    return StandardCharsets.ISO_8859_1
+        .decode(frame.slice(at + Integer.BYTES, frame.getInt(at)))
+        .toString();
   }
 
   private void stored(int node, StoredWrite write) {

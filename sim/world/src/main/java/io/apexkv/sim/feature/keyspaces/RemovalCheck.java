@@ -31,13 +31,17 @@ final class RemovalCheck {
     }
   }
 
+  /** How many servers have ever stored this write or a newer one as a copy. */
+  long copiesWith(StoredWrite write) {
+    return copiesOf(write).values().stream()
+        .filter(stamp -> !stamp.isOlderThan(write.stamp()))
+        .count();
+  }
+
   void removed(int node, StoredWrite write, KeyspaceSettings settings) {
     boolean isNeeded =
         write.isHint()
-            ? copiesOf(write).values().stream()
-                    .filter(stamp -> !stamp.isOlderThan(write.stamp()))
-                    .count()
-                < settings.write()
+            ? copiesWith(write) < settings.write()
             : !write.stamp().isEmpty() && !world.plan().changesCluster();
     if (isNeeded) {
       throw new Violation(

@@ -65,25 +65,32 @@ final class OneMomentCheck implements WorldObserver {
   }
 
   void verify(SimulatedBackup backup) {
-    long latestNanos = backup.beganNanos();
+    backup.groups().forEach(saved -> verifyItems(saved.header()));
+    verifyCut(
+        backup.beganNanos(),
+        backup.groups().stream().map(saved -> saved.header().index()).toList());
+  }
+
+  /**
+   * @param versions of the partitions, in group order
+   */
+  void verifyCut(long beganNanos, List<Long> versions) {
+    long latestNanos = beganNanos;
     String latest = "the backup began";
-    for (SimulatedBackup.GroupSnapshot saved : backup.groups()) {
-      SnapshotHeader header = saved.header();
-      verifyItems(header);
-      Map.Entry<Long, Long> included = timeline(header).writeNanos.floorEntry(header.index());
+    for (int i = 0; i < versions.size(); i++) {
+      Map.Entry<Long, Long> included = timelines.get(i).writeNanos.floorEntry(versions.get(i));
       if (included != null && included.getValue() > latestNanos) {
         latestNanos = included.getValue();
-        latest = "its " + name(header, included.getKey());
+        latest = "its " + name(i + 1, included.getKey());
       }
     }
-    for (SimulatedBackup.GroupSnapshot saved : backup.groups()) {
-      SnapshotHeader header = saved.header();
-      Map.Entry<Long, Long> missing = timeline(header).writeNanos.higherEntry(header.index());
+    for (int i = 0; i < versions.size(); i++) {
+      Map.Entry<Long, Long> missing = timelines.get(i).writeNanos.higherEntry(versions.get(i));
       if (missing != null && missing.getValue() < latestNanos) {
         throw new Violation(
             NAME,
             "the backup lacks "
-                + name(header, missing.getKey())
+                + name(i + 1, missing.getKey())
                 + ", which was applied before "
                 + latest);
       }
@@ -97,7 +104,8 @@ final class OneMomentCheck implements WorldObserver {
         && SnapshotHeader.digest(digest, 0) != header.digest()
         && !world.exempts(Exemption.ALTERED_BACKUP, world.faults().injected(FaultKind.ALTER) > 0)) {
       throw new Violation(
-          NAME, "the backup's items differ from a replica's at " + name(header, header.index()));
+          NAME,
+          "the backup's items differ from a replica's at " + name(header.group(), header.index()));
     }
   }
 
@@ -105,7 +113,7 @@ final class OneMomentCheck implements WorldObserver {
     return timelines.get((int) header.group() - 1);
   }
 
-  private static String name(SnapshotHeader header, long version) {
-    return "version " + version + " of group " + header.group();
+  private static String name(long group, long version) {
+    return "version " + version + " of group " + group;
   }
 }

@@ -2,23 +2,29 @@ package io.apexkv.sim.feature.restores;
 
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.backup.LeaderPosition;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.FaultTrigger;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.ReferenceClock;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -32,7 +38,7 @@ import java.util.function.Consumer;
  *       below 2^53.
  *   <li>A restored key keeps its version.
  *   <li>A watch from an earlier cluster's position gets HISTORY_GONE.
- *   <li>A point-in-time backup passes the {@link OneMomentCheck}.
+ *   <li>A point-in-time backup, and each further cut, passes the {@link OneMomentCheck}.
  * </ul>
  */
 public final class RestoreFeature implements Feature, WorldObserver {
@@ -46,6 +52,8 @@ public final class RestoreFeature implements Feature, WorldObserver {
 
   private static final long BACKUP_NANOS = 30_000 * MILLI;
 
+  private static final int CUT_PROBERS = 3;
+  private static final long PROBE_PAUSE_NANOS = 20 * MILLI;
   private static final List<ClauseKind> KINDS =
       List.of(ClauseKind.LOCK, ClauseKind.PUT, ClauseKind.GRANT);
 
@@ -56,6 +64,9 @@ public final class RestoreFeature implements Feature, WorldObserver {
           NAME,
           OneMomentCheck.NAME);
 
+  private record Cut(long beganNanos, List<Long> versions) {}
+
+  private final List<Cut> cuts = new ArrayList<>();
   private final RunContext context;
   private final OneMomentCheck oneMoment;
   private final Consumer<String> narration;
@@ -64,6 +75,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
   private final long[] highestIssued;
 
   private World world;
+  private boolean isProbing;
 
   /** The most recently started backup. */
   private @Nullable SimulatedBackup begun;
@@ -92,13 +104,70 @@ public final class RestoreFeature implements Feature, WorldObserver {
   }
 
   @Override
-  public void verify() {
-    SimulatedBackup backup = begun;
-    if (backup != null
-        && backup.isPointInTime()
-        && context.isOn(OneMomentCheck.NAME)
+  public void prepare() {
+    if (!hasCuedFaults()) {
+      startProbes();
+    }
+  }
+
+  @Override
+  public void recover() {
+    if (hasCuedFaults()) {
+      startProbes();
+    }
+  }
+
+  /** Probes must not use up the faults that wait for the backup's requests. */
+  private boolean hasCuedFaults() {
+    return context.plan().faults().stream()
+        .anyMatch(fault -> fault.cue() == FaultTrigger.BACKUP_REQUEST);
+  }
+
+  /** A backup has only one cut, so more are searched while the clients run. */
+  private void startProbes() {
+    Plan plan = context.plan();
+    isProbing =
+        plan.cluster().groups() > 1
+            && plan.workload().has(ExtraWorkload.UNCOMMON_REQUESTS)
+            && plan.allows(FeatureGate.CONSISTENT_BACKUPS);
+    for (int prober = 1; prober <= CUT_PROBERS && isProbing; prober++) {
+      probeCuts(new Prng(world.luck().draw(Purpose.FAULT, world.nowNanos(), prober, 0)));
+    }
+  }
+
+  private void probeCuts(Prng prng) {
+    long beganNanos = world.nowNanos();
+    Consumer<List<LeaderPosition>> then =
+        cut -> {
+          if (!cut.isEmpty()) {
+            cuts.add(new Cut(beganNanos, cut.stream().map(LeaderPosition::version).toList()));
+          }
+          context.world().after(PROBE_PAUSE_NANOS, () -> probeCuts(prng));
+        };
+    if (isProbing) {
+      new SimulatedCutFinder(context.world(), prng, then).probe();
+    }
+  }
+
+  @Override
+  public void steady() {
+    isProbing = false;
+  }
+
+  private boolean checksCuts() {
+    return context.isOn(OneMomentCheck.NAME)
         && !context.isStopped()
-        && !context.oracles().mayHaveLostWrites()) {
+        && !context.oracles().mayHaveLostWrites();
+  }
+
+  @Override
+  public void verify() {
+    isProbing = false;
+    if (checksCuts()) {
+      cuts.forEach(cut -> oneMoment.verifyCut(cut.beganNanos(), cut.versions()));
+    }
+    SimulatedBackup backup = begun;
+    if (backup != null && backup.isPointInTime() && checksCuts()) {
       await(backup);
       oneMoment.verify(backup);
     }

@@ -28,6 +28,7 @@ final class SimulatedCutFinder {
   /** At first all nodes; later, those that lead a group. */
   private final List<BackupConnection> nodes = new ArrayList<>();
 
+  private boolean isProbe;
   private int attempts;
   private int unanswered;
 
@@ -35,6 +36,12 @@ final class SimulatedCutFinder {
     this.world = world;
     this.prng = prng;
     this.then = then;
+  }
+
+  /** Makes only one, stalling attempt. If it fails, the result is an empty list. */
+  void probe() {
+    isProbe = true;
+    attempt();
   }
 
   void attempt() {
@@ -86,10 +93,10 @@ final class SimulatedCutFinder {
   private void end(@Nullable List<LeaderPosition> cut) {
     nodes.forEach(BackupConnection::close);
     nodes.clear();
-    if (cut == null) {
+    if (cut == null && !isProbe) {
       world.after(3 * MILLI * maxPauseMillis(), this::attempt);
     } else {
-      then.accept(cut);
+      then.accept(cut == null ? List.of() : cut);
     }
   }
 }

@@ -103,9 +103,12 @@ final class TenantClient extends SimClient implements ClientPort {
     close();
   }
 
-  /** Sometimes a secret that has been rotated out. */
+  /** Sometimes a secret that has been rotated out, or is not valid yet. */
   private int drawSecret() {
     int secret = checker.newest().users().get(user).secret();
+    if (user > 0 && sendsUncommonRequests() && prng.chance(1, 6)) {
+      return secret + 1;
+    }
     secret -= secret > 0 && prng.chance(1, 4) ? 1 : 0;
     secret -= secret > 0 && checker.newest().secrets() > 1 && prng.chance(1, 2) ? 1 : 0;
     return secret;

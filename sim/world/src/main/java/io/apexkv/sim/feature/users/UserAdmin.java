@@ -37,10 +37,10 @@ final class UserAdmin extends SimClient {
   private final Prng prng;
   private final AdministratorLink link;
 
-  UserAdmin(World world, AuthorizationChecker checker) {
+  UserAdmin(World world, AuthorizationChecker checker, int instance) {
     super(world);
     this.checker = checker;
-    prng = new Prng(world.luck().draw(Purpose.USERS, AclModel.USERS, 0, 0));
+    prng = new Prng(world.luck().draw(Purpose.USERS, AclModel.USERS, 0, instance));
     link = new AdministratorLink(world);
   }
 
@@ -108,7 +108,8 @@ final class UserAdmin extends SimClient {
     if (report.isKept()) {
       checker.confirmed(node, number);
     }
-    if (number == checker.newest().number() && (number == 0 || prng.chance(1, 6))) {
+    int pollsPerChange = sendsUncommonRequests() ? 3 : 6;
+    if (number == checker.newest().number() && (number == 0 || prng.chance(1, pollsPerChange))) {
       checker.add(checker.newest().next(prng));
     }
     if (number == checker.newest().number()) {

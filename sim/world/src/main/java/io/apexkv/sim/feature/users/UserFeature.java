@@ -5,7 +5,9 @@ import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Workload;
 
 /** Tests users, permissions and quotas. */
 public final class UserFeature implements Feature {
@@ -42,7 +44,12 @@ public final class UserFeature implements Feature {
 
   private UserFeature(RunContext context) {
     AuthorizationChecker checker = new AuthorizationChecker(context);
-    context.add(new UserAdmin(context.world(), checker));
+    // An admin that waits for a dead node changes nothing, so dense plans have several.
+    Workload workload = context.plan().workload();
+    int admins = workload.isDense() && workload.has(ExtraWorkload.UNCOMMON_REQUESTS) ? 3 : 1;
+    for (int instance = 0; instance < admins; instance++) {
+      context.add(new UserAdmin(context.world(), checker, instance));
+    }
     for (int user = 0; user < AclModel.USERS; user++) {
       // A node shares state between the connections of one user.
       for (int instance = 0; instance < (context.plan().workload().isDense() ? 3 : 1); instance++) {
