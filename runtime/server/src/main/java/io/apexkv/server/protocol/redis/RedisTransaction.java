@@ -174,7 +174,6 @@ final class RedisTransaction implements Errand {
   private boolean sendPlan() {
     Map<Long, List<Clause>> clausesByGroup = clausesByGroup();
     if (isIndivisible || clausesByGroup.size() > 1) {
-
       if (!hasFallenBack && policy.mustWait()) {
         return true;
       }
@@ -334,7 +333,8 @@ final class RedisTransaction implements Errand {
       return;
     }
     boolean isLong =
-        plan.count() > Clauses.MOST && (requests.isEmpty() || requests.getFirst().isLong());
+        plan.count() > Clauses.MOST
+            && (requests.isEmpty() ? !mayBeLongRead() : requests.getFirst().isLong());
     boolean isLocked = failure.is(ErrorCause.TXN_CONFLICT) || failure.is(ErrorCause.KEY_BLOCKED);
     boolean lacksSpace =
         (failure.is(ErrorWord.BUSY) && !isLocked) || failure.is(ErrorWord.LOG_FULL);
@@ -349,6 +349,14 @@ final class RedisTransaction implements Errand {
     conversation.port.onSplit.run();
     keyByKey =
         new KeyByKey(conversation, commands.getFirst().command(), commands.getFirst().words());
+  }
+
+  /** A read within these limits is atomic or fails, also if the node has no heap for its plan. */
+  private boolean mayBeLongRead() {
+    RedisNodeInfo facts = conversation.port.facts();
+    return facts.awaitsPolicy()
+        || (facts.crossPartitionTransactions()
+            && GroupRequest.fitsAcross(conversation.port, plan.clauses()));
   }
 
   /** Whether a command is beyond the documented limits of a cross-partition transaction. */

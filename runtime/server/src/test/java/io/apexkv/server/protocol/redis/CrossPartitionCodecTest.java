@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Redis commands on keys a and b, which are in different partitions, with a scripted kernel. */
@@ -28,10 +29,11 @@ class CrossPartitionCodecTest {
   private long millis;
   private int level = 3;
   private int splits;
+  private RedisPort port;
   private ScriptedConnection client = connect(RedisAtomicity.WHOLE);
 
   private ScriptedConnection connect(RedisAtomicity atomicity) {
-    RedisPort port = new RedisPort(Placement.dealt(4), () -> millis, atomicity, this::info);
+    port = new RedisPort(Placement.dealt(4), () -> millis, atomicity, this::info);
     port.onSplit(() -> splits++);
     return new ScriptedConnection(port);
   }
@@ -201,6 +203,22 @@ class CrossPartitionCodecTest {
     client.error("TOO_LARGE: split it");
     assertEquals(List.of(ClientCommand.GET, ClientCommand.GET), pending());
     assertEquals(1, splits);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, true, false, 0", "0, false, true, 0", "4, false, false, 1", "3, true, false, 1"})
+  void aWideReadWithoutHeapForItsPlanIsSplitOnlyIfItCannotBeAtomic(
+      int clusterLevel, boolean enabled, boolean awaits, int expectedSplits) {
+    level = clusterLevel;
+    isEnabled = enabled;
+    awaitsPolicy = awaits;
+    int othersBytes = 64 << 10;
+    for (int held = 2 * othersBytes; held <= HeldMemory.NODE_BYTES; held += othersBytes) {
+      port.memory.open(() -> {}).take(othersBytes);
+    }
+    client.receive("MGET" + " a b".repeat(500) + "\r\n");
+    assertEquals(expectedSplits, splits);
+    assertEquals(expectedSplits == 0, client.replies().startsWith("-ERR BUSY"));
   }
 
   @Test
