@@ -86,9 +86,14 @@ public final class LocalMember implements AutoCloseable {
     } catch (FailedException missing) { // not always, because a full store refuses the write
       store.keyspace().create();
     }
-    requireVoteAtFirstStart();
+    MemberTable table = merge(report, settings.server, read().join());
+    // An unchanged member restarts without the leader's map, because its link may be broken.
+    if (!table.lists(settings.server, settings.name, settings.clientUrls)) {
+      requireVoteAtFirstStart();
+      table = update(this::publish);
+    }
     id =
-        update(this::publish)
+        table
             .ofServer(settings.server)
             .orElseThrow(() -> new IOException("the map lacks this server"))
             .id();

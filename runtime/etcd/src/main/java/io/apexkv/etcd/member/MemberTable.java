@@ -67,6 +67,14 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
     return rows.stream().filter(row -> server != 0 && row.server() == server).findAny();
   }
 
+  /** Whether a server has started before, and has published this name and these URLs. */
+  boolean lists(int server, String name, List<String> clientUrls) {
+    return ofServer(server)
+        .filter(row -> !name.isEmpty() && row.name().equals(name))
+        .filter(row -> row.clientUrls().equals(clientUrls))
+        .isPresent();
+  }
+
   ClusterMember member(long id) {
     return members().stream()
         .filter(row -> row.id() == id)

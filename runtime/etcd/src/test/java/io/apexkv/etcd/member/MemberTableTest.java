@@ -53,6 +53,20 @@ class MemberTableTest {
   }
 
   @Test
+  void onlyAStartedAndUnchangedMemberIsListed() {
+    List<String> urls = List.of("http://h:2379");
+    MemberTable founded = founded(3, 1);
+    assertFalse(founded.lists(1, "", List.of()));
+    long id = founded.ofServer(1).orElseThrow().id();
+    MemberTable table =
+        founded.with(new ClusterMember(id, 1, State.VOTER, "a", "http://h:1", urls));
+    assertTrue(table.lists(1, "a", urls));
+    assertFalse(table.lists(1, "b", urls));
+    assertFalse(table.lists(1, "a", List.of("http://h:12379")));
+    assertFalse(table.lists(4, "a", urls));
+  }
+
+  @Test
   void threeMembersNeverShrinkToOneVoter() {
     MemberTable running = without(founded(3, 1, 2, 3), 3);
     assertTrue(running.mustStop(3));
