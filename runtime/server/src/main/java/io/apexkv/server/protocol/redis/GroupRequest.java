@@ -83,9 +83,14 @@ final class GroupRequest implements Errand {
   }
 
   private static boolean fitsLongRead(RedisPort port, List<Clause> clauses) {
-    return clauses.stream().allMatch(clause -> clause.kind.isRead())
-        && FeatureGate.CROSS_PARTITION_READS.isOpenAt(port.facts().level())
+    return FeatureGate.CROSS_PARTITION_READS.isOpenAt(port.facts().level())
         && clauses.size() <= ReadStep.MAX_CLAUSES
+        && fitsReadTxn(clauses);
+  }
+
+  /** Whether clauses only read, and fit into one frame. */
+  static boolean fitsReadTxn(List<Clause> clauses) {
+    return clauses.stream().allMatch(clause -> clause.kind.isRead())
         && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
   }
 

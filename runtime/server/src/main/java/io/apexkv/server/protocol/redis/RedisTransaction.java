@@ -355,6 +355,7 @@ final class RedisTransaction implements Errand {
   private boolean mayBeLongRead() {
     RedisNodeInfo facts = conversation.port.facts();
     return facts.awaitsPolicy()
+        || (clausesByGroup().size() == 1 && GroupRequest.fitsReadTxn(plan.clauses()))
         || (facts.crossPartitionTransactions()
             && GroupRequest.fitsAcross(conversation.port, plan.clauses()));
   }

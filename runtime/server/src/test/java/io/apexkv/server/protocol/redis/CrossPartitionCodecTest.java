@@ -29,13 +29,17 @@ class CrossPartitionCodecTest {
   private long millis;
   private int level = 3;
   private int splits;
-  private RedisPort port;
-  private ScriptedConnection client = connect(RedisAtomicity.WHOLE);
+  private final RedisPort port = newPort(RedisAtomicity.WHOLE);
+  private ScriptedConnection client = new ScriptedConnection(port);
 
   private ScriptedConnection connect(RedisAtomicity atomicity) {
-    port = new RedisPort(Placement.dealt(4), () -> millis, atomicity, this::info);
-    port.onSplit(() -> splits++);
-    return new ScriptedConnection(port);
+    return new ScriptedConnection(newPort(atomicity));
+  }
+
+  private RedisPort newPort(RedisAtomicity atomicity) {
+    RedisPort created = new RedisPort(Placement.dealt(4), () -> millis, atomicity, this::info);
+    created.onSplit(() -> splits++);
+    return created;
   }
 
   private RedisNodeInfo info() {
@@ -206,9 +210,15 @@ class CrossPartitionCodecTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4, true, false, 0", "0, false, true, 0", "4, false, false, 1", "3, true, false, 1"})
+  @CsvSource({
+    "4, true, false, a b, 0",
+    "0, false, true, a b, 0",
+    "3, false, false, a a, 0",
+    "4, false, false, a b, 1",
+    "3, true, false, a b, 1"
+  })
   void aWideReadWithoutHeapForItsPlanIsSplitOnlyIfItCannotBeAtomic(
-      int clusterLevel, boolean enabled, boolean awaits, int expectedSplits) {
+      int clusterLevel, boolean enabled, boolean awaits, String keys, int expectedSplits) {
     level = clusterLevel;
     isEnabled = enabled;
     awaitsPolicy = awaits;
@@ -216,7 +226,7 @@ class CrossPartitionCodecTest {
     for (int held = 2 * othersBytes; held <= HeldMemory.NODE_BYTES; held += othersBytes) {
       port.memory.open(() -> {}).take(othersBytes);
     }
-    client.receive("MGET" + " a b".repeat(500) + "\r\n");
+    client.receive("MGET" + (" " + keys).repeat(500) + "\r\n");
     assertEquals(expectedSplits, splits);
     assertEquals(expectedSplits == 0, client.replies().startsWith("-ERR BUSY"));
   }
