@@ -69,7 +69,9 @@ final class Writes {
     Session session = call.session;
     if (session != null) {
       session.settle(call);
-      session.adaptLimit(call.firstSentNanos < nowNanos - settings.attemptTimeoutNanos() / 2);
+      long slowNanos =
+          Math.min(settings.attemptTimeoutNanos(), settings.operationTimeoutNanos()) / 2;
+      session.adaptLimit(call.firstSentNanos < nowNanos - slowNanos);
       pump(lane(call.group), nowNanos);
     }
   }
