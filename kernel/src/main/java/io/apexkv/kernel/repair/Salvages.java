@@ -262,7 +262,8 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
     }
     Pending entry = track(service, index, salvage);
     SnapshotRecovery recovery = recoveries.get(group);
-    if (recovery != null && entry.view().termAt(index - 1) == entry.term) {
+    boolean isOfRefound = salvage.spans().equals(List.of(KeySpan.ALL));
+    if (recovery != null && isOfRefound && entry.view().termAt(index - 1) == entry.term) {
       recovery.noteLostLogTail(); // see refound
     }
     if (!entry.isCommitted()) {
