@@ -236,6 +236,11 @@ public record Superblock(
     return with(HAS_USERS | RESTORED_USERS);
   }
 
+  /** Whether a restore has created this directory, and no node has started on it yet. */
+  public boolean isUnbootedRestore() {
+    return has(RESTORED) && bootCounter == 0;
+  }
+
   /** Whether this server's first replica of a group began with a snapshot. */
   boolean wasRestored(long group) {
     return has(Config.isPartition(group) ? RESTORED : RESTORED_KEYSPACES)

@@ -48,6 +48,9 @@ record MemberDataDirectory(EtcdConfig config) {
         ChecksummedTextFile.write(founders, founderArguments(cluster));
       }
       founderArguments(cluster).lines().forEach(arguments::add);
+    } else if (SuperblockPaths.peek(data).filter(Superblock::isUnbootedRestore).isPresent()) {
+      argumentsFromFlags().lines().forEach(arguments::add);
+      Files.deleteIfExists(founders); // it belongs to the data before the restore
     } else if (!JoinFiles.isComplete(data)) {
       ChecksummedTextFile.read(founders)
           .orElseGet(this::argumentsFromFlags)

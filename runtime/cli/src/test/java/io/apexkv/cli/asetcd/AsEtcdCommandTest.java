@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
@@ -110,6 +111,19 @@ class AsEtcdCommandTest {
     String error = assertThrows(UserMistake.class, () -> prepare(list + "a=http://a:1")).toString();
     assertTrue(error.contains("use --id 2"), error);
     assertTrue(prepare(list + "z=http://z:1").contains("--id=1"));
+  }
+
+  @Test
+  void aRestoreReplacesTheSavedInitialCluster() throws Exception {
+    String list = "--initial-cluster=default=http://localhost:2380,";
+    assertTrue(prepare(list + "a=http://a:1").contains("--id=2"));
+    var groups = List.of(new Superblock.HardState(1, 1, 0));
+    DataDirectory.format(
+        directory.resolve("apexkv"),
+        Superblock.restored(RunningNode.CLUSTER, 1, 1, groups),
+        () -> {});
+    assertTrue(prepare(list + "z=http://z:1").contains("--id=1"));
+    assertFalse(Files.exists(directory.resolve("initial-cluster")));
   }
 
   private List<String> prepare(String flag) throws IOException {
