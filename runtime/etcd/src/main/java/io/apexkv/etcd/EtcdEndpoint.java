@@ -115,7 +115,13 @@ public final class EtcdEndpoint implements AutoCloseable {
   private MemberDirectory startServices(ClusterLink link, @Nullable LocalMember local) {
     members = new MemberDirectory(link);
     services =
-        new EtcdServices(link, threads.next(), settings, members, local, EtcdCopier::writeSnapshot);
+        new EtcdServices(
+            link,
+            new EventLoopScheduler(threads.next()),
+            settings,
+            members,
+            local,
+            EtcdCopier::writeSnapshot);
     return members;
   }
 

@@ -15,6 +15,7 @@ import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
@@ -22,8 +23,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * The etcd endpoint's connections to its cluster. It accesses the keyspace with the endpoint's own
  * credentials, and polls the user table. Thread-safe.
  */
-public final class ClusterLink implements AutoCloseable {
+public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
 
@@ -89,12 +92,13 @@ public final class ClusterLink implements AutoCloseable {
     }
   }
 
-  /** Sends a request that is not for a watch. */
+  @Override
   public void submit(ClientRequest request, Completion completion) {
     clientFor(request).submit(request, completion);
   }
 
-  /** Sends requests as a batch. Waking a client's thread costs more than sending one request. */
+  /** Waking a client's thread costs more than sending one request. */
+  @Override
   public void submitAll(List<SubmittedRequest> all) {
     all.stream()
         .collect(Collectors.groupingBy(each -> clientFor(each.request())))
@@ -110,7 +114,7 @@ public final class ClusterLink implements AutoCloseable {
     return seeds;
   }
 
-  /** The node that is most likely to answer a stale read during an outage. */
+  @Override
   public String lastResponder() {
     return poll.lastResponder();
   }
@@ -120,19 +124,24 @@ public final class ClusterLink implements AutoCloseable {
     return writes.history(other);
   }
 
-  /** Sends the requests of watches. */
+  @Override
   public HistorySender watchSender() {
     return watches::submit;
   }
 
-  /** The latest leader status, normally refreshed several times a second. */
+  @Override
   public LeaderStatus leaderStatus() {
     return Objects.requireNonNull(leaderStatus);
   }
 
-  /** The keyspace id, which changes if the keyspace is dropped and recreated. */
+  @Override
   public int keyspace() {
     return keyspace;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> changeUsers(UnaryOperator<UserTable> change, Executor worker) {
+    return CompletableFuture.supplyAsync(() -> new UserTableWriter(this).change(change), worker);
   }
 
   @Override

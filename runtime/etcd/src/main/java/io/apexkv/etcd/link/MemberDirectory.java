@@ -42,7 +42,7 @@ public final class MemberDirectory implements AutoCloseable {
   /** A call gets the previous list if a node is slower than this. */
   private static final long MAX_DELAY_MILLIS = 300;
 
-  private final ClusterLink link;
+  private final ClusterAccess link;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("etcd-members").factory());
@@ -59,7 +59,7 @@ public final class MemberDirectory implements AutoCloseable {
   private CompletableFuture<List<Endpoint>> report = CompletableFuture.completedFuture(List.of());
   private long nextReportNanos = System.nanoTime();
 
-  public MemberDirectory(ClusterLink link) {
+  public MemberDirectory(ClusterAccess link) {
     this.link = link;
   }
 

@@ -10,22 +10,22 @@ import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.grpc.Status;
 import java.io.IOException;
-import java.net.ProtocolException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Changes the user table with compare-and-swap, based on the table that a link has polled. */
-public record UserTableWriter(ClusterLink link) {
+record UserTableWriter(ClusterLink link) {
 
   /**
    * Blocks until the link has the new table, and other endpoints have had time to poll it.
    *
    * @return false after a timeout; the change may still be applied
-   * @throws ProtocolException if the cluster refuses the change
+   * @throws io.grpc.StatusRuntimeException if the cluster refuses the change
    */
-  public boolean change(UnaryOperator<UserTable> change) throws ProtocolException {
+  boolean change(UnaryOperator<UserTable> change) {
     Deadline deadline = Deadline.after(ClusterLink.REQUEST_TIMEOUT);
     Set<UserTable> sent = new HashSet<>();
     long written = Long.MAX_VALUE;
@@ -50,8 +50,7 @@ public record UserTableWriter(ClusterLink link) {
     return false;
   }
 
-  private static boolean send(ClusterClient nodes, LeaderStatus last, UserTable next)
-      throws ProtocolException {
+  private static boolean send(ClusterClient nodes, LeaderStatus last, UserTable next) {
     NodeConnection.AnswerFrame answer;
     try {
       if (LeaderPoller.clusterOf(nodes.describe()) != last.cluster()) {
@@ -68,7 +67,10 @@ public record UserTableWriter(ClusterLink link) {
     if (answer.code() == ClientAnswer.ERROR) {
       if (ErrorWord.REFUSED.matches(answer.message())
           || ErrorWord.TOO_LARGE.matches(answer.message())) {
-        throw new ProtocolException(answer.message());
+        throw Status.FAILED_PRECONDITION
+            .withDescription(
+                "apexkv: the cluster refuses the endpoint's change: " + answer.message())
+            .asRuntimeException();
       }
       nodes.failOver();
     }

@@ -2,7 +2,7 @@ package io.apexkv.etcd.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.apexkv.etcd.link.UserTableWriter;
+import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
@@ -15,15 +15,12 @@ import io.etcd.jetcd.api.AuthUserGetRequest;
 import io.etcd.jetcd.api.AuthUserGetResponse;
 import io.etcd.jetcd.api.AuthUserListResponse;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import java.net.ProtocolException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,15 +30,16 @@ final class AuthService {
   private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
   private static final int MAX_PENDING = 32;
 
-  private final Executor worker = WorkerThread.named("etcd-users");
+  private final Executor worker;
   private final Semaphore pending = new Semaphore(MAX_PENDING);
   private final ServiceContext served;
-  private final UserTableWriter writer;
+  private final ClusterAccess link;
   private final EtcdServices registry;
 
-  AuthService(ServiceContext served, UserTableWriter writer, EtcdServices registry) {
+  AuthService(ServiceContext served, ClusterAccess link, EtcdServices registry) {
     this.served = served;
-    this.writer = writer;
+    worker = served.scheduler.newWorker("etcd-users");
+    this.link = link;
     this.registry = registry;
   }
 
@@ -182,19 +180,10 @@ final class AuthService {
     ByteString reply =
         AuthEnableResponse.newBuilder().setHeader(call.header(0)).build().toByteString();
     call.after(
-        CompletableFuture.runAsync(() -> write(authorize.andThen(prepare.get())::apply), worker)
+        CompletableFuture.supplyAsync(prepare, worker)
+            .thenCompose(change -> link.changeUsers(authorize.andThen(change)::apply, worker))
+            .thenAccept(isDone -> EtcdErrors.require(isDone, EtcdErrors.TIMEOUT))
             .whenComplete((_, _) -> pending.release()),
         _ -> call.answer(method.parseResponse(reply.newInput())));
-  }
-
-  private void write(UnaryOperator<UserTable> change) {
-    try {
-      EtcdErrors.require(writer.change(change), EtcdErrors.TIMEOUT);
-    } catch (ProtocolException refused) {
-      throw Status.FAILED_PRECONDITION
-          .withDescription(
-              "apexkv: the cluster refuses the endpoint's change: " + refused.getMessage())
-          .asRuntimeException();
-    }
   }
 }

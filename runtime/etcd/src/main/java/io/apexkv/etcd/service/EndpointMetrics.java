@@ -130,11 +130,11 @@ final class EndpointMetrics {
     var successes = handled.labelValues(type, service, name, "OK");
     var durations = seconds.labelValues(type, service, name);
     return call -> {
-      long startNanos = System.nanoTime();
+      long startNanos = served.scheduler.nanoTime();
       starts.inc();
       call.onEnd =
           end -> {
-            durations.observe((System.nanoTime() - startNanos) / 1e9);
+            durations.observe((served.scheduler.nanoTime() - startNanos) / 1e9);
             (end.isOk()
                     ? successes
                     : handled.labelValues(type, service, name, goName(end.getCode())))

@@ -69,7 +69,7 @@ final class EtcdCall<R> {
 
   /** Runs an action of this call on the services' thread. Thread-safe. */
   void enter(Runnable action) {
-    if (served.isOwnThread()) {
+    if (served.scheduler.isOwnThread()) {
       run(action);
     } else {
       later(action);

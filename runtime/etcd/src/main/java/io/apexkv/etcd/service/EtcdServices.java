@@ -1,9 +1,8 @@
 package io.apexkv.etcd.service;
 
 import com.google.protobuf.Message;
-import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.etcd.link.MemberDirectory;
-import io.apexkv.etcd.link.UserTableWriter;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.ClusterGrpc;
@@ -14,7 +13,6 @@ import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.grpc.MethodDescriptor;
-import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -57,15 +55,14 @@ public final class EtcdServices {
   private final ServiceContext served;
   private final EndpointMetrics metrics;
 
-  /** The calls will run on this thread. */
   public EtcdServices(
-      ClusterLink link,
-      EventExecutor thread,
+      ClusterAccess link,
+      Scheduler scheduler,
       Settings settings,
       MemberDirectory members,
       @Nullable LocalMember local,
       SnapshotWriter snapshots) {
-    served = new ServiceContext(link, thread, settings, members, local);
+    served = new ServiceContext(link, scheduler, settings, members, local);
     metrics = new EndpointMetrics(served);
     WatchEventCache events = new WatchEventCache();
     add(KVGrpc.getRangeMethod(), new RangeService(served)::range);
@@ -89,19 +86,21 @@ public final class EtcdServices {
     add(ElectionGrpc.getLeaderMethod(), ElectionService::leader);
     add(ElectionGrpc.getObserveMethod(), ObserveCall::begin);
     add(ElectionGrpc.getResignMethod(), ElectionService::resign);
-    new AuthService(served, new UserTableWriter(link), this).register();
+    new AuthService(served, link, this).register();
 
     StatusService status = new StatusService(served, settings.urls());
     addStream(MaintenanceGrpc.getHashKVMethod(), call -> new HashCall(served, call)::take);
     add(MaintenanceGrpc.getDefragmentMethod(), status::defragment);
-    add(MaintenanceGrpc.getSnapshotMethod(), new SnapshotService(link, snapshots)::snapshot);
+    add(
+        MaintenanceGrpc.getSnapshotMethod(),
+        new SnapshotService(link, scheduler, snapshots)::snapshot);
     if (local == null) {
       add(MaintenanceGrpc.getStatusMethod(), status::status);
       add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
       add(ClusterGrpc.getMemberListMethod(), status::members);
       add(ClusterGrpc.getMemberRemoveMethod(), status::removeMember);
     } else {
-      new MemberService(local).register(this);
+      new MemberService(local, scheduler).register(this);
     }
     addProbe(ProtocolExtensions.HEALTH, status::health);
     methods.put(ProtocolExtensions.HEALTH.getFullMethodName(), ProtocolExtensions.HEALTH);

@@ -7,7 +7,6 @@ import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.RangeQuery;
-import io.apexkv.console.shell.Deadline;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.member.LocalMember;
 import io.etcd.jetcd.api.HashKVRequest;
@@ -21,12 +20,13 @@ import java.util.zip.CRC32C;
 final class HashCall {
   private final ServiceContext served;
   private final EtcdCall<HashKVResponse> call;
-  private final Deadline catchUp = Deadline.after(ClusterLink.REQUEST_TIMEOUT);
+  private final long startNanos;
   private final CRC32C hash = new CRC32C();
 
   HashCall(ServiceContext served, EtcdCall<HashKVResponse> call) {
     this.served = served;
     this.call = call;
+    startNanos = served.scheduler.nanoTime();
   }
 
   void take(HashKVRequest request) {
@@ -62,8 +62,10 @@ final class HashCall {
             HistoryCallback.of(
                 _ -> answer(revision, status),
                 failure -> {
-                  if (failure.reason() == HistoryFailure.Reason.FUTURE && !catchUp.hasPassed()) {
-                    served.after(
+                  if (failure.reason() == HistoryFailure.Reason.FUTURE
+                      && served.scheduler.nanoTime() - startNanos
+                          < ClusterLink.REQUEST_TIMEOUT.toNanos()) {
+                    served.scheduler.schedule(
                         ClusterLink.POLL_INTERVAL, () -> call.enter(() -> scan(revision, status)));
                   } else {
                     call.fail(failure);

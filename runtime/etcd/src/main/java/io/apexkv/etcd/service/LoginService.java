@@ -28,7 +28,7 @@ final class LoginService {
   private static final int MAX_PENDING = 32;
   private static final int MAX_CACHED = 4096;
 
-  private final Executor worker = WorkerThread.named("etcd-login");
+  private final Executor worker;
   private final Semaphore pending = new Semaphore(MAX_PENDING);
 
   /** Derived tokens, right or wrong, by a digest of the attempt. The most recent comes last. */
@@ -38,6 +38,7 @@ final class LoginService {
 
   LoginService(ServiceContext served) {
     this.served = served;
+    worker = served.scheduler.newWorker("etcd-login");
   }
 
   /** The credentials to store for a password; none for an empty one. This is slow. */

@@ -36,13 +36,14 @@ import java.util.concurrent.Executor;
 final class MemberService {
   private final LocalMember local;
   private final MemberAdmin admin;
-  private final Executor changes = WorkerThread.named("etcd-membership");
+  private final Executor changes;
 
   /** Concurrent calls share one survey of the nodes. */
   private CompletableFuture<List<AlarmMember>> alarms =
       CompletableFuture.completedFuture(List.of());
 
-  MemberService(LocalMember local) {
+  MemberService(LocalMember local, Scheduler scheduler) {
+    changes = scheduler.newWorker("etcd-membership");
     this.local = local;
     admin = new MemberAdmin(local);
   }

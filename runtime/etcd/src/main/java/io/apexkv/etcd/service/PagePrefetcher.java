@@ -107,7 +107,7 @@ final class PagePrefetcher {
       if (onEnd != null) {
         onEnd.run();
       } else {
-        served.after(status.isOk() ? TIMEOUT : Duration.ZERO, this::drop);
+        served.scheduler.schedule(status.isOk() ? TIMEOUT : Duration.ZERO, this::drop);
       }
     }
 

@@ -1,6 +1,5 @@
 package io.apexkv.etcd.service;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
@@ -9,14 +8,13 @@ import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.WatchHub;
-import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Permissions;
 import io.grpc.Status;
-import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,20 +23,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * The state that all etcd RPCs share: memory budget, watch hub, authorizers and leader status. Each
- * tick refreshes it from the {@link ClusterLink}.
+ * tick refreshes it from the {@link ClusterAccess}.
  */
 final class ServiceContext {
 
   static final long TICK_MILLIS = 100;
+  private static final Duration TICK = Duration.ofMillis(TICK_MILLIS);
 
   /** When serializable reads stop waiting for the leader. */
   private static final int STALE_READ_TICKS = 10;
@@ -56,8 +51,7 @@ final class ServiceContext {
   private static final int MAX_FEEDS = 4;
   private static final int MAX_AUTHORIZERS = 4096;
 
-  private static final int MAX_QUEUED_PAGES = 8;
-
+  final Scheduler scheduler;
   final CallMemoryBudget memory;
   final MemberDirectory members;
 
@@ -76,16 +70,13 @@ final class ServiceContext {
   private final Map<List<String>, CallerAuthorizer> authorizers = new HashMap<>();
   private final List<SubmittedRequest> unsent = new ArrayList<>();
   private final WriteThrottle writeThrottle = new WriteThrottle(this::send, this::doWatchesLag);
-  private final Semaphore queuedPages = new Semaphore(MAX_QUEUED_PAGES);
 
   /** Events wait here while the user table is stale, because a watcher may have lost its access. */
   private final Queue<Runnable> heldHubResponses = new ArrayDeque<>();
 
-  private final ClusterLink link;
-  private final EventExecutor thread;
+  private final ClusterAccess link;
   private final Retention retention;
   private final WatchHub.Settings hubSettings;
-  private final Future<?> ticker;
   private LeaderStatus leaderStatus;
   private int keyspace;
   private WatchHub hub;
@@ -96,8 +87,8 @@ final class ServiceContext {
   private boolean isStopping;
 
   ServiceContext(
-      ClusterLink link,
-      EventExecutor thread,
+      ClusterAccess link,
+      Scheduler scheduler,
       EtcdServices.Settings settings,
       MemberDirectory members,
       @Nullable LocalMember local) {
@@ -110,7 +101,7 @@ final class ServiceContext {
     this.members = members;
     retention = settings.retention();
     this.link = link;
-    this.thread = thread;
+    this.scheduler = scheduler;
     memory = new CallMemoryBudget(settings.memoryBytes(), this::later);
     int progressTicks = (int) Math.ceilDiv(settings.progressInterval().toMillis(), TICK_MILLIS);
     hubSettings =
@@ -123,11 +114,8 @@ final class ServiceContext {
     leaderStatus = link.leaderStatus();
     keyspace = link.keyspace();
     hub = newHub();
-    compactor = new AutoCompactor(ownKeyspace(), retention, System::nanoTime);
-    // As a task of its own, a tick that throws does not end the ticks.
-    ticker =
-        thread.scheduleWithFixedDelay(
-            () -> later(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
+    scheduler.schedule(TICK, this::tick);
   }
 
   long memberId() {
@@ -209,26 +197,21 @@ final class ServiceContext {
     }
   }
 
-  /**
-   * Passes an outcome to the services' thread. Pages in its queue are not in the budget yet, so the
-   * client's thread pauses while several are queued. The timeout covers a stopped endpoint.
-   */
+  /** Passes an outcome to the services' thread. Pages in its queue are not in the budget yet. */
   private void enqueue(ClientRequest request, Completion completion, Outcome outcome) {
-    boolean hasPermit =
-        outcome instanceof Outcome.Value page
-            && page.bytes().length > CallMemoryBudget.SMALL_CALL_BYTES
-            && !thread.isShuttingDown()
-            && Uninterruptibles.tryAcquireUninterruptibly(queuedPages, 1, TimeUnit.SECONDS);
-    later(
+    Runnable complete =
         () -> {
-          if (hasPermit) {
-            queuedPages.release();
-          }
           if (request.isWrite() && !(outcome instanceof Outcome.Value)) {
             failedWrites++;
           }
           completion.completed(outcome);
-        });
+        };
+    if (outcome instanceof Outcome.Value page
+        && page.bytes().length > CallMemoryBudget.SMALL_CALL_BYTES) {
+      scheduler.executeLarge(complete);
+    } else {
+      later(complete);
+    }
   }
 
   /** The keyspace with the endpoint's own permissions. */
@@ -248,28 +231,13 @@ final class ServiceContext {
     return hub.ticksBehind() >= LAGGING_TICKS;
   }
 
-  boolean isOwnThread() {
-    return thread.inEventLoop();
-  }
-
   /** Queues an action on the services' thread. Thread-safe. */
   void later(Runnable action) {
-    try {
-      thread.execute(action);
-    } catch (RejectedExecutionException stopped) {
-      // The endpoint has stopped, so no caller is left to notify.
-    }
-  }
-
-  void after(Duration time, Runnable action) {
-    if (!thread.isShuttingDown()) {
-      Future<?> _ = thread.schedule(action, time.toNanos(), TimeUnit.NANOSECONDS);
-    }
+    scheduler.execute(action);
   }
 
   void stop() {
     isStopping = true;
-    ticker.cancel(false);
     recheckCalls();
   }
 
@@ -293,6 +261,10 @@ final class ServiceContext {
   }
 
   private void tick() {
+    if (isStopping) {
+      return;
+    }
+    scheduler.schedule(TICK, this::tick); // first, so that an exception does not end the ticks
     LeaderStatus before = leaderStatus;
     leaderStatus = link.leaderStatus();
     silentTicks = leaderStatus.serial() == before.serial() ? silentTicks + 1 : 0;
@@ -301,7 +273,7 @@ final class ServiceContext {
       List.copyOf(longLivedCalls.keySet()).forEach(call -> call.end(EtcdErrors.NO_KEYSPACE));
       keyspace = link.keyspace();
       hub = newHub();
-      compactor = new AutoCompactor(ownKeyspace(), retention, System::nanoTime);
+      compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
       authorizers.clear();
     }
     if (!hasLeader() || !leaderStatus.users().equals(before.users())) {

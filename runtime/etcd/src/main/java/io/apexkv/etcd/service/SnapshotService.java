@@ -2,7 +2,7 @@ package io.apexkv.etcd.service;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.client.history.HistoryCalls;
-import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.kernel.users.Permission;
 import io.etcd.jetcd.api.SnapshotRequest;
 import io.etcd.jetcd.api.SnapshotResponse;
@@ -29,11 +29,12 @@ final class SnapshotService {
   /** A client that reads nothing for this long loses its turn. */
   private static final int STALL_SECONDS = 60;
 
-  private final Executor worker = WorkerThread.named("etcd-snapshot");
-  private final ClusterLink link;
+  private final Executor worker;
+  private final ClusterAccess link;
   private final SnapshotWriter writer;
 
-  SnapshotService(ClusterLink link, SnapshotWriter writer) {
+  SnapshotService(ClusterAccess link, Scheduler scheduler, SnapshotWriter writer) {
+    worker = scheduler.newWorker("etcd-snapshot");
     this.link = link;
     this.writer = writer;
   }

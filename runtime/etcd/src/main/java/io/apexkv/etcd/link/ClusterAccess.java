@@ -1,0 +1,45 @@
+package io.apexkv.etcd.link;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.SubmittedRequest;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.kernel.users.UserTable;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+
+/**
+ * What the etcd services need of their cluster. {@link ClusterLink} reaches a real one, and tests a
+ * simulated one. Thread-safe, and no method blocks.
+ */
+public interface ClusterAccess {
+
+  /** Sends a request that is not for a watch. It may overtake an earlier one. */
+  void submit(ClientRequest request, Completion completion);
+
+  /** Like {@link #submit} for each request, but cheaper. */
+  void submitAll(List<SubmittedRequest> all);
+
+  /** Sends the requests of watches. */
+  HistorySender watchSender();
+
+  /** The latest leader status, normally refreshed several times a second. */
+  LeaderStatus leaderStatus();
+
+  /** The keyspace id, which changes if the keyspace is dropped and recreated. */
+  int keyspace();
+
+  /** The node that is most likely to answer a stale read during an outage. */
+  String lastResponder();
+
+  /**
+   * Changes the user table, and completes when all endpoints have had time to see the new one.
+   *
+   * @param change runs for each attempt, and may throw
+   * @param worker runs whatever blocks
+   * @return false after a timeout; the change may still be applied
+   */
+  CompletableFuture<Boolean> changeUsers(UnaryOperator<UserTable> change, Executor worker);
+}
