@@ -97,6 +97,7 @@ public final class UserRequests implements CommandHandler {
       return;
     }
     String problem = UserRules.problem(users.report().table(), next);
+    problem = problem.isEmpty() ? UserRules.problemOfLevel(next, maps.map().level()) : problem;
     if (problem.isEmpty()) {
       leader.writes().add(request, users.proposal(frame, table, bytes), new MemoryDemand());
     } else {

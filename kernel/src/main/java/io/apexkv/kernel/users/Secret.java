@@ -18,6 +18,11 @@ public record Secret(Kind kind, String text) {
     CERTIFICATE
   }
 
+  /** Whether this is a password's hash in etcd's format. */
+  public boolean isBcrypt() {
+    return kind == Kind.PASSWORD && text.startsWith("$2");
+  }
+
   /** Distinguishes this secret from the user's other secrets, including later ones. */
   public long id() {
     ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));

@@ -19,6 +19,9 @@ public final class UserCodec {
 
   private static final int FORMAT = 1;
 
+  /** Written only if a role has a range, so that older programs can read all other tables. */
+  private static final int FORMAT_WITH_RANGES = 2;
+
   /** The size of the version that precedes the table in SET_USERS and USERS. */
   public static final int VERSION_BYTES = Long.BYTES;
 
@@ -28,13 +31,23 @@ public final class UserCodec {
     FieldWriter users = new FieldWriter();
     table.users().forEach(user -> users.row(fieldsOf(user)));
     FieldWriter roles = new FieldWriter();
-    table.roles().forEach(role -> roles.row(fieldsOf(role)));
+    boolean hasRanges = hasRanges(table);
+    table.roles().forEach(role -> roles.row(fieldsOf(role, hasRanges)));
     return new FieldWriter()
-        .number(FORMAT)
+        .number(hasRanges ? FORMAT_WITH_RANGES : FORMAT)
         .number(table.highestUser())
         .row(users)
         .row(roles)
         .toBuffer();
+  }
+
+  private static boolean hasRanges(UserTable table) {
+    for (RoleRow role : table.roles()) {
+      if (!role.ranges().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The payload of USERS. */
@@ -61,8 +74,16 @@ public final class UserCodec {
     return out;
   }
 
-  private static FieldWriter fieldsOf(RoleRow role) {
+  private static FieldWriter fieldsOf(RoleRow role, boolean hasRanges) {
     FieldWriter out = new FieldWriter().text(role.name());
+    if (hasRanges) {
+      FieldWriter ranges = new FieldWriter();
+      for (RangeGrant range : role.ranges()) {
+        ranges.number(range.reads() ? 1 : 0).number(range.writes() ? 1 : 0);
+        ranges.bytes(range.key()).bytes(range.end());
+      }
+      out.row(ranges);
+    }
     for (Grant grant : role.grants()) {
       out.number(grant.permission().ordinal()).number(grant.keyspace() + 1L).bytes(grant.prefix());
     }
@@ -86,7 +107,8 @@ public final class UserCodec {
   }
 
   private static UserTable table(FieldReader in) {
-    require(in.bits() == FORMAT);
+    long format = in.bits();
+    require(format == FORMAT || format == FORMAT_WITH_RANGES);
     int highestUser = in.intUpTo(Principal.SERVER - 1);
     List<UserRow> users = new ArrayList<>();
     for (FieldReader rows = in.row(); rows.hasMore(); ) {
@@ -97,7 +119,7 @@ public final class UserCodec {
     }
     List<RoleRow> roles = new ArrayList<>();
     for (FieldReader rows = in.row(); rows.hasMore(); ) {
-      roles.add(role(rows.row()));
+      roles.add(role(rows.row(), format == FORMAT_WITH_RANGES));
     }
     require(!users.isEmpty() && !in.hasMore());
     return new UserTable(highestUser, users, roles);
@@ -117,14 +139,21 @@ public final class UserCodec {
     return new UserRow(id, name, roles, secrets);
   }
 
-  private static RoleRow role(FieldReader in) {
+  private static RoleRow role(FieldReader in, boolean hasRanges) {
     String name = in.text();
+    List<RangeGrant> ranges = new ArrayList<>();
+    if (hasRanges) {
+      for (FieldReader row = in.row(); row.hasMore(); ) {
+        ranges.add(
+            new RangeGrant(row.intUpTo(1) == 1, row.intUpTo(1) == 1, row.bytes(), row.bytes()));
+      }
+    }
     List<Grant> grants = new ArrayList<>();
     while (in.hasMore()) {
       grants.add(
           new Grant(oneOf(Permission.values(), in), in.intUpTo(Integer.MAX_VALUE) - 1, in.bytes()));
     }
-    return new RoleRow(name, grants);
+    return new RoleRow(name, grants, ranges);
   }
 
   private static <T> T oneOf(T[] values, FieldReader in) {

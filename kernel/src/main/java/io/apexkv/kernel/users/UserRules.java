@@ -2,6 +2,7 @@ package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -16,7 +17,10 @@ public final class UserRules {
   /** The maximum number of secrets per user. */
   public static final int MAX_SECRETS = 8;
 
-  /** The maximum number of grants per user. Each request is checked against all of them. */
+  /**
+   * The maximum number of grants per user, except for etcd's. Each request is checked against all
+   * of them.
+   */
   public static final int MAX_GRANTS = 256;
 
   private UserRules() {}
@@ -37,12 +41,57 @@ public final class UserRules {
     return problem.isEmpty() ? problemOfUsers(next) : problem;
   }
 
+  /** Why a cluster at this level must not store a table; empty if it may. */
+  public static String problemOfLevel(UserTable table, int level) {
+    String feature = FeatureGate.ETCD_USERS.isOpenAt(level) ? "" : newEtcdFeature(table);
+    return feature.isEmpty()
+        ? ""
+        : feature
+            + " needs level "
+            + FeatureGate.ETCD_USERS.level()
+            + ", but the cluster is at level "
+            + level
+            + "; upgrade all servers, without --hold-level";
+  }
+
+  private static String newEtcdFeature(UserTable table) {
+    String freeName =
+        "a name with over "
+            + MAX_NAME_CHARACTERS
+            + " characters, or with others than A-Z a-z 0-9 _ . @ -,";
+    TreeMap<String, RoleRow> roles = new TreeMap<>();
+    for (RoleRow role : table.roles()) {
+      roles.put(role.name(), role);
+      if (!role.ranges().isEmpty()) {
+        return "a permission that is write-only, or not for a prefix,";
+      } else if (!isName(role.name())) {
+        return freeName;
+      }
+    }
+    for (UserRow user : table.users()) {
+      for (Secret secret : user.secrets()) {
+        if (secret.isBcrypt()) {
+          return "a bcrypt hash";
+        }
+      }
+      if (!isName(user.name())) {
+        return freeName;
+      } else if (grantsOf(user, roles) > MAX_GRANTS) {
+        return "a user with over " + MAX_GRANTS + " permissions";
+      }
+    }
+    return "";
+  }
+
   private static String problemOfRoles(UserTable table) {
     Set<String> names = new TreeSet<>();
     for (RoleRow role : table.roles()) {
       String problem = problemOfName("role", role.name(), names);
       if (!problem.isEmpty()) {
         return problem;
+      }
+      if (!role.ranges().isEmpty() && !EtcdNames.isStored(role.name())) {
+        return "only etcd's roles have ranges";
       }
       for (Grant grant : role.grants()) {
         if (!grant.permission().isForKeys() && !grant.equals(Grant.of(grant.permission()))) {
@@ -101,21 +150,25 @@ public final class UserRules {
   }
 
   private static String problemOfGrants(UserRow user, TreeMap<String, RoleRow> roles) {
-    int grants = 0;
-    for (String name : user.roles()) {
-      RoleRow role = roles.get(name);
-      if (role == null) {
-        return "the user '" + user.name() + "' would have a role that does not exist";
-      }
-      grants += role.grants().size();
+    if (!roles.keySet().containsAll(user.roles())) {
+      return "the user '" + user.name() + "' would have a role that does not exist";
     }
-    return grants <= MAX_GRANTS
+    return grantsOf(user, roles) <= MAX_GRANTS || EtcdNames.isStored(user.name())
         ? ""
         : "the roles of the user '" + user.name() + "' would have over " + MAX_GRANTS + " grants";
   }
 
+  private static int grantsOf(UserRow user, TreeMap<String, RoleRow> roles) {
+    int grants = 0;
+    for (String name : user.roles()) {
+      RoleRow role = roles.get(name);
+      grants += role == null ? 0 : role.grants().size();
+    }
+    return grants;
+  }
+
   private static String problemOfName(String what, String name, Set<String> taken) {
-    if (!isName(name)) {
+    if (!isName(name) && !EtcdNames.isStored(name)) {
       return "the name of a "
           + what
           + " has 1 to "

@@ -76,6 +76,11 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
     return null;
   }
 
+  /** Whether etcd's authentication is enabled for a keyspace. */
+  public boolean hasEtcdAuth(int keyspace) {
+    return roleNamed(EtcdNames.authEnabled(keyspace)) != null;
+  }
+
   /** Whether somebody can log in. */
   public boolean hasLogins() {
     return users.size() > 1;

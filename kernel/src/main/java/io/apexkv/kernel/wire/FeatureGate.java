@@ -68,6 +68,7 @@ public enum FeatureGate {
   DISK_FORMAT_7(4, Source.SUPERBLOCK, "Disk format 7."),
   CROSS_PARTITION_READS(4, Source.MAP, "Reads across partitions take no locks and no log entries."),
   FUSED_COMMIT(4, Source.MAP, "Two-phase commit takes fewer log entries at its coordinator."),
+  ETCD_USERS(4, Source.MAP, "etcd's users have bcrypt hashes, any name, and any permission."),
   RELAYS(4, Source.MAP, "Servers without a working link communicate through a third server.");
 
   /** Whose level opens a gate on a node. The superblock follows the map, so tools ask the map. */

@@ -7,6 +7,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.etcd.port.ClientPort;
+import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
 import io.apexkv.kernel.base.Nullable;
@@ -76,7 +77,8 @@ public final class NodeEndpoint {
               CALL_MEMORY_BYTES,
               settings.retention,
               /* allowsStaleReads= */ true,
-              settings.maxTxnOps);
+              settings.maxTxnOps,
+              AuthSettings.LIKE_ETCD);
       listening = new EtcdEndpoint(services, settings.listeners, () -> isLive.getAsBoolean());
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
 import io.apexkv.server.node.RunningNode;
@@ -44,7 +45,8 @@ class WithoutCommandLineTest {
                 8 << 20,
                 Retention.UNLIMITED,
                 false,
-                EtcdServices.DEFAULT_MAX_TXN_OPS),
+                EtcdServices.DEFAULT_MAX_TXN_OPS,
+                AuthSettings.STRICT),
             null);
     try (RunningNode _ =
             RunningNode.start(RunningNode.formatted(directory.resolve("data"), 1, members, 1));

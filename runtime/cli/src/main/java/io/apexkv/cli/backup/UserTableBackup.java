@@ -45,7 +45,7 @@ final class UserTableBackup {
                   grant.permission(), savedIds.indexOf(grant.keyspace()) + 1, grant.prefix()));
         }
       }
-      roles.add(new RoleRow(role.name(), grants));
+      roles.add(role.withGrants(grants));
     }
     return new UserTable(table.highestUser(), table.users(), roles);
   }

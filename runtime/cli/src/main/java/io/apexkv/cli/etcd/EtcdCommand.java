@@ -16,6 +16,7 @@ import io.apexkv.console.shell.Durations;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.OutageLogger;
+import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -207,7 +208,8 @@ public final class EtcdCommand extends ApexCommand {
             memoryBytes,
             compaction.flags().retention(),
             allowsStaleReads,
-            EtcdServices.DEFAULT_MAX_TXN_OPS),
+            EtcdServices.DEFAULT_MAX_TXN_OPS,
+            AuthSettings.STRICT),
         gateway());
   }
 

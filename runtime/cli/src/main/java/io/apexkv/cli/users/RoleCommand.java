@@ -83,10 +83,19 @@ public final class RoleCommand extends ApexCommand {
                   .add("keyspace", keyspace)
                   .add("prefix", new String(prefix, StandardCharsets.UTF_8)));
         }
-        if (grants.isEmpty()) {
+        List<String> ranges = role.ranges().stream().map(UserFormatter::describe).toList();
+        ranges.forEach(
+            range ->
+                table.row(
+                    role.name(),
+                    "(etcd)",
+                    "",
+                    ValueText.shown(range.getBytes(StandardCharsets.ISO_8859_1), true)));
+        if (grants.isEmpty() && ranges.isEmpty()) {
           table.row(role.name(), "-", "", "");
         }
-        roles.add(new Facts().add("name", role.name()).add("grants", grants));
+        Facts facts = new Facts().add("name", role.name()).add("grants", grants);
+        roles.add(ranges.isEmpty() ? facts : facts.add("ranges", ranges));
       }
       show(table, new Facts().add("roles", roles));
     }
@@ -126,8 +135,9 @@ public final class RoleCommand extends ApexCommand {
     private UserTable with(UserTable table, Grant grant) {
       RoleRow role = table.roleNamed(arguments.role());
       return table.with(
-          new RoleRow(
-              arguments.role(), union(role == null ? List.of() : role.grants(), List.of(grant))));
+          role == null
+              ? new RoleRow(arguments.role(), List.of(grant))
+              : role.withGrants(union(role.grants(), List.of(grant))));
     }
   }
 
@@ -163,7 +173,7 @@ public final class RoleCommand extends ApexCommand {
             "the role '" + arguments.role() + "' was not given " + arguments.describe() + ".",
             "Name a grant exactly as 'apex role list' shows it.");
       }
-      return table.with(new RoleRow(arguments.role(), grants));
+      return table.with(role(table, arguments.role()).withGrants(grants));
     }
   }
 

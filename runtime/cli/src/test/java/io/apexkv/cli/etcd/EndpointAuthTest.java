@@ -105,7 +105,7 @@ class EndpointAuthTest {
       String root = "{'name':'root','password':'a b'}";
       post(own, 200, "auth/user/add", root);
       post(own, 200, "auth/user/grant", "{'user':'root','role':'root'}");
-      post(own, 501, "auth/role/grant", "{'name':'root','perm':{'key':'YQ=='}}");
+      post(own, 200, "auth/role/grant", "{'name':'root','perm':{'key':'YQ=='}}");
       post(own, 200, "auth/enable", "{}");
       assertEquals("PERMISSION_DENIED: etcdserver: permission denied", anonymous.error());
       assertTrue(post(own, 200, "auth/status", "{}").contains("\"enabled\":true"));

@@ -67,6 +67,24 @@ final class GatewaySchema {
         "authRevision",
         ProtocolExtensions.AUTH_REVISION,
         FieldDescriptorProto.Type.TYPE_UINT64);
+    add(
+        file.addMessageTypeBuilder().setName("UserAddOptions"),
+        "no_password",
+        1,
+        FieldDescriptorProto.Type.TYPE_BOOL);
+    DescriptorProto.Builder user = type(file, "AuthUserAddRequest");
+    add(user, "options", ProtocolExtensions.USER_OPTIONS, FieldDescriptorProto.Type.TYPE_MESSAGE)
+        .setTypeName("UserAddOptions");
+    add(
+        user,
+        "hashedPassword",
+        ProtocolExtensions.ADDED_HASH,
+        FieldDescriptorProto.Type.TYPE_STRING);
+    add(
+        type(file, "AuthUserChangePasswordRequest"),
+        "hashedPassword",
+        ProtocolExtensions.CHANGED_HASH,
+        FieldDescriptorProto.Type.TYPE_STRING);
     DescriptorProto.Builder leases = file.addMessageTypeBuilder().setName("Leases");
     add(leases, "header", 1, FieldDescriptorProto.Type.TYPE_MESSAGE).setTypeName("ResponseHeader");
     add(leases, "leases", 2, FieldDescriptorProto.Type.TYPE_MESSAGE)

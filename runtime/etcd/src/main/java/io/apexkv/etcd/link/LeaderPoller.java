@@ -10,6 +10,7 @@ import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,6 +38,7 @@ final class LeaderPoller implements AutoCloseable {
 
   private UserReport newest = NO_USERS;
   private long answers;
+  private int level;
 
   /**
    * @param isServed whether the endpoint's requests go to this cluster by now
@@ -101,6 +103,9 @@ final class LeaderPoller implements AutoCloseable {
     if (isOtherCluster || report.version() > newest.version()) {
       newest = report;
     }
+    if (isOtherCluster || !FeatureGate.ETCD_USERS.isOpenAt(level)) { // a level never falls
+      level = nodes.connection().map().map().level();
+    }
     identity = ToldIdentity.of(description);
     nodes.useMembers(description);
     long cluster = clusterOf(description);
@@ -111,6 +116,7 @@ final class LeaderPoller implements AutoCloseable {
         group.commit(),
         newest.table(),
         newest.version(),
+        level,
         nodes.addresses());
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
  * @param serial increases with each response
  * @param cluster a positive hash of the cluster id
  * @param index the commit index
+ * @param level the cluster's level
  * @param nodes the addresses of the seeds and of all servers
  */
 public record LeaderStatus(
@@ -18,4 +19,5 @@ public record LeaderStatus(
     long index,
     UserTable users,
     long usersVersion,
+    int level,
     List<String> nodes) {}

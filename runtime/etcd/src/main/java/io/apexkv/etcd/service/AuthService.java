@@ -2,10 +2,15 @@ package io.apexkv.etcd.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
+import io.apexkv.kernel.users.UserRules;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.server.access.Secrets;
 import io.etcd.jetcd.api.AuthEnableResponse;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleGetRequest;
@@ -14,12 +19,19 @@ import io.etcd.jetcd.api.AuthRoleListResponse;
 import io.etcd.jetcd.api.AuthUserGetRequest;
 import io.etcd.jetcd.api.AuthUserGetResponse;
 import io.etcd.jetcd.api.AuthUserListResponse;
+import io.etcd.jetcd.api.Permission;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +41,9 @@ final class AuthService {
 
   private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
   private static final int MAX_PENDING = 32;
+  private static final Status NO_HASH =
+      Status.INVALID_ARGUMENT.withDescription(
+          "apexkv: hashedPassword must be a bcrypt hash ($2a$, $2b$ or $2y$) in base64");
 
   private final Executor worker;
   private final Semaphore pending = new Semaphore(MAX_PENDING);
@@ -44,7 +59,6 @@ final class AuthService {
   }
 
   void register() {
-    registry.add(AuthGrpc.getAuthenticateMethod(), new LoginService(served)::authenticate);
     registry.add(ProtocolExtensions.AUTH_STATUS, (_, call) -> status(call));
     registry.add(AuthGrpc.getUserGetMethod(), this::user);
     registry.add(AuthGrpc.getUserListMethod(), (_, call) -> listUsers(call));
@@ -55,13 +69,22 @@ final class AuthService {
     addPreparedChange(
         AuthGrpc.getUserAddMethod(),
         request -> {
-          var secrets = LoginService.secretsOf(request.getPassword());
+          var secrets =
+              ProtocolExtensions.bytes(request, ProtocolExtensions.USER_OPTIONS)
+                      .equals(ProtocolExtensions.NO_PASSWORD)
+                  ? secretsOf("", ByteString.EMPTY)
+                  : secretsOf(
+                      request.getPassword(),
+                      ProtocolExtensions.bytes(request, ProtocolExtensions.ADDED_HASH));
           return users -> users.addUser(request.getName(), secrets);
         });
     addPreparedChange(
         AuthGrpc.getUserChangePasswordMethod(),
         request -> {
-          var secrets = LoginService.secretsOf(request.getPassword());
+          var secrets =
+              secretsOf(
+                  request.getPassword(),
+                  ProtocolExtensions.bytes(request, ProtocolExtensions.CHANGED_HASH));
           return users -> users.setSecrets(request.getName(), secrets);
         });
     addChange(
@@ -77,31 +100,67 @@ final class AuthService {
         AuthGrpc.getRoleDeleteMethod(), (request, users) -> users.deleteRole(request.getRole()));
     addChange(
         AuthGrpc.getRoleGrantPermissionMethod(),
-        (request, users) ->
-            users.setPermission(
-                request.getName(),
-                EtcdPermissions.prefix(request.getPerm().getKey(), request.getPerm().getRangeEnd()),
-                EtcdPermissions.permission(request.getPerm().getPermType())));
+        (request, users) -> {
+          EtcdErrors.require(request.hasPerm(), EtcdErrors.invalid("permission not given"));
+          return users.grantPermission(request.getName(), EtcdPermissions.of(request.getPerm()));
+        });
     addChange(
         AuthGrpc.getRoleRevokePermissionMethod(),
         (request, users) ->
-            users.setPermission(
+            users.revokePermission(
                 request.getRole(),
-                EtcdPermissions.prefix(request.getKey(), request.getRangeEnd()),
-                null));
+                EtcdPermissions.of(
+                    Permission.newBuilder()
+                        .setKey(request.getKey())
+                        .setRangeEnd(request.getRangeEnd())
+                        .build())));
+  }
+
+  /**
+   * The credentials to store for a user's id. This is slow.
+   *
+   * @param hash a bcrypt hash in base64, which counts if the password is empty
+   */
+  private IntFunction<List<Secret>> secretsOf(String password, ByteString hash) {
+    if (password.isEmpty()) {
+      return hash.isEmpty() ? _ -> List.of() : secretsOf(hash);
+    }
+    EtcdErrors.require(password.length() <= Secrets.MAX_BYTES, EtcdErrors.TOO_LARGE);
+    boolean usesBcrypt =
+        FeatureGate.ETCD_USERS.isOpenAt(link.leaderStatus().level())
+            && Secrets.fitsBcrypt(password);
+    List<Secret> secrets =
+        LoginService.withToken(
+            usesBcrypt
+                ? Secrets.ofBcrypt(password, served.auth.bcryptCost())
+                : Secrets.ofPassword(password, Secrets.PASSWORD_ROUNDS),
+            password);
+    return _ -> secrets;
+  }
+
+  private static IntFunction<List<Secret>> secretsOf(ByteString base64) {
+    String hash;
+    try {
+      hash =
+          new String(
+              Base64.getMimeDecoder().decode(base64.toByteArray()), StandardCharsets.ISO_8859_1);
+    } catch (IllegalArgumentException malformed) {
+      throw NO_HASH.asRuntimeException();
+    }
+    EtcdErrors.require(Secrets.ofHash(hash, 0).isBcrypt(), NO_HASH);
+    return user -> List.of(Secrets.ofHash(hash, user));
   }
 
   private void status(EtcdCall<AuthEnableResponse> call) {
-    call.answer(
+    var reply =
         AuthEnableResponse.newBuilder()
-            .setHeader(call.header(0))
             .mergeUnknownFields(
                 ProtocolExtensions.field(
                     ProtocolExtensions.AUTH_ENABLED, served.users().isEnabled() ? 1 : 0))
             .mergeUnknownFields(
-                ProtocolExtensions.field(
-                    ProtocolExtensions.AUTH_REVISION, served.leaderStatus().usersVersion()))
-            .build());
+                ProtocolExtensions.field( // etcd's starts at 1
+                    ProtocolExtensions.AUTH_REVISION, served.leaderStatus().usersVersion() + 1));
+    answer(call, header -> reply.setHeader(header).build());
   }
 
   private void user(AuthUserGetRequest request, EtcdCall<AuthUserGetResponse> call) {
@@ -109,11 +168,10 @@ final class AuthService {
     if (!call.authorizer().user().equals(users.findUser(request.getName()))) {
       call.authorizer().requireRoot();
     }
-    call.answer(
+    var reply =
         AuthUserGetResponse.newBuilder()
-            .setHeader(call.header(0))
-            .addAllRoles(users.namesOf(users.user(request.getName()).roles().stream()))
-            .build());
+            .addAllRoles(users.namesOf(users.user(request.getName()).roles().stream()));
+    answer(call, header -> reply.setHeader(header).build());
   }
 
   private void role(AuthRoleGetRequest request, EtcdCall<AuthRoleGetResponse> call) {
@@ -121,31 +179,43 @@ final class AuthService {
     if (!users.hasRole(call.authorizer().user(), request.getRole())) {
       call.authorizer().requireRoot();
     }
-    var reply = AuthRoleGetResponse.newBuilder().setHeader(call.header(0));
-    users.role(request.getRole()).grants().stream()
-        .filter(grant -> grant.keyspace() == users.keyspace())
-        .forEach(grant -> EtcdPermissions.addTo(reply, grant));
-    call.answer(reply.build());
+    var reply = AuthRoleGetResponse.newBuilder();
+    EtcdPermissions.of(users.role(request.getRole()), users.keyspace())
+        .forEach(range -> reply.addPerm(EtcdPermissions.message(range)));
+    if (request.getRole().equals(EtcdUsers.ROOT)) {
+      reply.getPermBuilderList().forEach(Permission.Builder::clearKey); // as etcd reports it
+    }
+    answer(call, header -> reply.setHeader(header).build());
   }
 
   private void listUsers(EtcdCall<AuthUserListResponse> call) {
     call.authorizer().requireRoot();
     EtcdUsers users = served.users();
-    call.answer(
+    var reply =
         AuthUserListResponse.newBuilder()
-            .setHeader(call.header(0))
-            .addAllUsers(users.namesOf(users.table().users().stream().map(UserRow::name)))
-            .build());
+            .addAllUsers(users.namesOf(users.table().users().stream().map(UserRow::name)));
+    answer(call, header -> reply.setHeader(header).build());
   }
 
   private void listRoles(EtcdCall<AuthRoleListResponse> call) {
     call.authorizer().requireRoot();
     EtcdUsers users = served.users();
-    call.answer(
+    var reply =
         AuthRoleListResponse.newBuilder()
-            .setHeader(call.header(0))
-            .addAllRoles(users.namesOf(users.table().roles().stream().map(RoleRow::name)))
-            .build());
+            .addAllRoles(users.namesOf(users.table().roles().stream().map(RoleRow::name)));
+    answer(call, header -> reply.setHeader(header).build());
+  }
+
+  /**
+   * Answers with the keyspace's revision in the header. The call may have taken the caller's access
+   * away, so that is read with the endpoint's permissions. If the read fails, the revision is 0.
+   */
+  static <R> void answer(EtcdCall<R> call, Function<ResponseHeader, R> reply) {
+    call.keyspaceUnchecked()
+        .status(
+            HistoryCallback.of(
+                status -> call.answer(reply.apply(call.header(status.revision()))),
+                _ -> call.answer(reply.apply(call.header(0)))));
   }
 
   private <Q extends Message, R extends Message> void addChange(
@@ -169,21 +239,37 @@ final class AuthService {
     call.authorizer().requireRoot();
     EtcdErrors.require(pending.tryAcquire(), EtcdErrors.TOO_MANY_REQUESTS);
     LOG.info("the user '{}' calls {}", call.authorizer().user().name(), method.getBareMethodName());
-    int keyspace = served.keyspace();
-    Function<UserTable, EtcdUsers> authorize =
-        table -> {
-          EtcdUsers users = new EtcdUsers(table, keyspace);
-          new CallerAuthorizer(users, call.caller).requireRoot(); // the table may be newer by now
-          return users;
-        };
-    // The responses of all changes have only a header.
-    ByteString reply =
-        AuthEnableResponse.newBuilder().setHeader(call.header(0)).build().toByteString();
+    EtcdUsers before = served.users();
     call.after(
         CompletableFuture.supplyAsync(prepare, worker)
-            .thenCompose(change -> link.changeUsers(authorize.andThen(change)::apply, worker))
+            .thenCompose(
+                change ->
+                    link.changeUsers(
+                        table -> apply(change, before.with(table), call.caller), worker))
             .thenAccept(isDone -> EtcdErrors.require(isDone, EtcdErrors.TIMEOUT))
             .whenComplete((_, _) -> pending.release()),
-        _ -> call.answer(method.parseResponse(reply.newInput())));
+        // The responses of all changes have only a header.
+        _ ->
+            answer(
+                call,
+                header ->
+                    method.parseResponse(
+                        AuthEnableResponse.newBuilder()
+                            .setHeader(header)
+                            .build()
+                            .toByteString()
+                            .newInput())));
+  }
+
+  /** Runs on the worker, with a table that may be newer than the one that admitted the call. */
+  private UserTable apply(
+      Function<EtcdUsers, UserTable> change, EtcdUsers users, EtcdCaller caller) {
+    new CallerAuthorizer(users, caller, served.auth.isStrict()).requireRoot();
+    UserTable next = change.apply(users);
+    // A node of an older release would not know what to refuse.
+    String problem = UserRules.problemOfLevel(next, link.leaderStatus().level());
+    EtcdErrors.require(
+        problem.isEmpty(), Status.FAILED_PRECONDITION.withDescription("apexkv: " + problem));
+    return next;
   }
 }

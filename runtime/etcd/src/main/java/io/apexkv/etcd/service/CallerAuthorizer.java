@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import com.google.common.base.CaseFormat;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
@@ -12,6 +13,8 @@ import io.apexkv.kernel.users.RevisionAuthorizer;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ByteRange;
+import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.server.access.Secrets;
 import io.grpc.Status;
@@ -20,33 +23,66 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Authorizes the etcd requests of one certificate or token, using the same checks as the nodes. */
+/**
+ * Authorizes the etcd requests of one certificate or token under one user table. etcd's users get
+ * etcd's rules, and the cluster's own users get the same checks as at the nodes.
+ */
 final class CallerAuthorizer {
+
+  /** The first common name of an RFC 2253 subject. */
+  private static final Pattern COMMON_NAME =
+      Pattern.compile("(?:(?:[^\\\\,+]|\\\\.)*+[,+])*?CN=((?:[^\\\\,+]|\\\\.)*+)");
 
   private final RevisionAuthorizer checker = new RevisionAuthorizer();
   private final int keyspace;
   private final UserRow user;
+  private final boolean isStrict;
   private final boolean isRoot;
+  private final boolean mustLogIn;
 
   /** The error for a caller without access. */
   private final Status denial;
 
   private final Permissions permissions;
+
+  /** Null if the caller is one of the cluster's own users. */
+  private final @Nullable EtcdPermissions etcdPermissions;
+
   private final boolean mayAccessKeyspace;
   private final boolean mayMonitor;
 
-  CallerAuthorizer(EtcdUsers users, EtcdCaller caller) {
-    UserRow known = userOf(users, caller);
+  CallerAuthorizer(EtcdUsers users, EtcdCaller caller, boolean isStrict) {
+    this(users, caller, isStrict, userOf(users, caller));
+  }
+
+  /**
+   * @param known the caller's user; null if its credentials name none
+   */
+  CallerAuthorizer(EtcdUsers users, EtcdCaller caller, boolean isStrict, @Nullable UserRow known) {
+    this.isStrict = isStrict;
     keyspace = users.keyspace();
     user =
         known != null ? known : Objects.requireNonNull(users.table().user(Principal.DEFAULT_USER));
-    boolean mustLogIn = known == null && users.isEnabled();
+    mustLogIn = known == null && users.isEnabled();
     Permissions granted = users.table().permissionsOf(user);
     permissions = mustLogIn ? Permissions.NONE : granted;
     denial = mustLogIn ? loginError(caller) : EtcdErrors.PERMISSION_DENIED;
     isRoot = permissions.has(Permission.ADMIN) || (known != null && users.isRoot(known));
-    mayAccessKeyspace = wouldAllow(calls -> calls.status(ignoreResult()));
+    if (mustLogIn) {
+      etcdPermissions = new EtcdPermissions(List.of());
+      // For etcd, any verified certificate is a user, if only one without roles.
+      boolean isCertified = caller.token().isEmpty() && !caller.subject().isEmpty();
+      mayAccessKeyspace = !isStrict && isCertified && granted.has(Permission.MONITOR);
+    } else if (users.owns(user.name())) {
+      etcdPermissions = users.permissionsOf(user);
+      mayAccessKeyspace = true;
+    } else {
+      etcdPermissions = null;
+      mayAccessKeyspace = wouldAllow(calls -> calls.status(ignoreResult()));
+    }
     mayMonitor = mayAccessKeyspace || granted.has(Permission.MONITOR);
   }
 
@@ -70,6 +106,54 @@ final class CallerAuthorizer {
     return user;
   }
 
+  Status denial() {
+    return denial;
+  }
+
+  /** The denial of a watch. etcd's text is that of a Go error, which some clients compare. */
+  String cancelReason() {
+    String code = CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, denial.getCode().name());
+    return (isStrict || etcdPermissions == null ? "" : "rpc error: code = " + code + " desc = ")
+        + denial.getDescription();
+  }
+
+  /** Whether authentication is enabled, and the caller's credentials name no user. */
+  boolean mustLogIn() {
+    return mustLogIn;
+  }
+
+  /** Whether the caller is one of etcd's users, and has etcd's rules for leases and streams. */
+  boolean isLikeEtcd() {
+    return etcdPermissions != null && !mustLogIn && !isStrict;
+  }
+
+  /** Whether {@link LeaseAccess} applies. A certificate that names no user has it too. */
+  boolean sharesLeases() {
+    return etcdPermissions != null && !isStrict && !isRoot;
+  }
+
+  /** Whether the caller was anonymous, and authentication has been enabled since. */
+  boolean isAskedToLogIn(CallerAuthorizer before) {
+    return !isStrict
+        && mustLogIn
+        && !before.mustLogIn
+        && before.user.id() == Principal.DEFAULT_USER;
+  }
+
+  /** Whether the caller has kept all permissions that it had. */
+  boolean covers(CallerAuthorizer before) {
+    return permissions.covers(before.permissions)
+        && (before.etcdPermissions == null
+            || (etcdPermissions == null
+                ? mayWriteAllKeys()
+                : etcdPermissions.covers(before.etcdPermissions)));
+  }
+
+  /** For a Txn or a stream of watches. etcd checks only the keys that these name. */
+  void requireAdmission() {
+    EtcdErrors.require(isStrict ? mayAccessKeyspace : mayMonitor, denial);
+  }
+
   /** The caller must be allowed to see the revision, which nearly every response reveals. */
   void requireAccess() {
     EtcdErrors.require(mayAccessKeyspace, denial);
@@ -85,12 +169,25 @@ final class CallerAuthorizer {
     EtcdErrors.require(isRoot, denial);
   }
 
+  /** Whether the caller may both read and write all keys. */
   boolean mayWriteAllKeys() {
-    return wouldAllow(calls -> calls.compact(1, ignoreResult()));
+    return etcdPermissions == null
+        ? wouldAllow(calls -> calls.compact(1, ignoreResult()))
+        : mayAccess(Permission.READ, KeyInterval.all())
+            && mayAccess(Permission.WRITE, KeyInterval.all());
+  }
+
+  boolean mayReadHashes() {
+    return isRoot || permissions.has(Permission.BACKUP);
   }
 
   boolean mayWatch(KeyInterval keys) {
     return wouldAllow(calls -> calls.changes(keys, 1, true).next(0, ignoreResult()));
+  }
+
+  /** Whether the caller has etcd's rules, and these give it a permission on all of the keys. */
+  boolean mayAccess(Permission permission, KeyInterval keys) {
+    return etcdPermissions != null && etcdPermissions.allows(permission, keys);
   }
 
   /** Whether a request may be sent. It sets the request's owner, too. */
@@ -98,14 +195,56 @@ final class CallerAuthorizer {
     if (permissions.isUnlimited()) {
       return true;
     }
+    RevisionRequest parsed = parse(request);
+    int owner = RevisionAuthorizer.owner(permissions, user.id(), parsed);
+    request.historyPayload().putInt(RevisionRequest.OWNER_AT, owner);
+    return etcdPermissions == null
+        ? checker.refusal(permissions, parsed) == null
+        : allowsByEtcdRules(parsed.clause());
+  }
+
+  static RevisionRequest parse(ClientRequest request) {
     ByteBuffer payload = request.historyPayload();
     RevisionRequest parsed = new RevisionRequest();
     if (!parsed.set(payload, 0, payload.capacity())) {
       throw new IllegalArgumentException("the request is not one whole clause");
     }
-    payload.putInt(
-        RevisionRequest.OWNER_AT, RevisionAuthorizer.owner(permissions, user.id(), parsed));
-    return checker.refusal(permissions, parsed) == null;
+    return parsed;
+  }
+
+  /** The keys of a lease are checked by {@link LeaseAccess}. */
+  private boolean allowsByEtcdRules(RevisionClause clause) {
+    return switch (clause.kind()) {
+      case RevisionClause.STATUS,
+          RevisionClause.GRANT,
+          RevisionClause.RENEW,
+          RevisionClause.REVOKE,
+          RevisionClause.LEASE,
+          RevisionClause.LEASES ->
+          mayAccessKeyspace;
+      case RevisionClause.COMPACT -> mayWriteAllKeys();
+      case RevisionClause.TRANSACT, RevisionClause.COMPARE -> allowsSteps(clause.body());
+      case RevisionClause.IF, RevisionClause.ELSE, RevisionClause.END, RevisionClause.TALLY -> true;
+      case RevisionClause.PUT, RevisionClause.DELETE -> mayAccess(Permission.WRITE, keysOf(clause));
+      case RevisionClause.RANGE, RevisionClause.CHANGES, RevisionClause.READ ->
+          mayAccess(Permission.READ, keysOf(clause));
+      default -> clause.compares() && mayAccess(Permission.READ, keysOf(clause));
+    };
+  }
+
+  /** All steps count, whichever branch will run. */
+  private boolean allowsSteps(ByteRange steps) {
+    RevisionClause step = new RevisionClause();
+    for (int done = 0; step.setIn(steps, done); done += step.bytes()) {
+      if (!allowsByEtcdRules(step)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static KeyInterval keysOf(RevisionClause clause) {
+    return new KeyInterval(clause.key().toArray(), clause.end().toArray());
   }
 
   /** Authorizes the request of a call without sending it. */
@@ -127,7 +266,11 @@ final class CallerAuthorizer {
         return user;
       }
     }
-    return null;
+    // A name of etcd's may have characters that the subject escapes.
+    Matcher name = COMMON_NAME.matcher(caller.subject());
+    return users.isEnabled() && name.lookingAt()
+        ? users.findUser(name.group(1).replaceAll("\\\\(.)", "$1"))
+        : null;
   }
 
   private static @Nullable UserRow ownerOf(Secret secret, UserTable table) {

@@ -54,7 +54,7 @@ final class ElectionCandidate implements HubWatch.Listener {
       long lease,
       ByteString value,
       ObjLongConsumer<KeyVersion> won) {
-    EtcdErrors.require(call.mayWatch(keysOf(name)), EtcdErrors.PERMISSION_DENIED);
+    call.requireWatch(keysOf(name));
     if (lease == 0) {
       call.keyspace()
           .grant(

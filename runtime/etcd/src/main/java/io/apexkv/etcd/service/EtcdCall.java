@@ -38,6 +38,12 @@ final class EtcdCall<R> {
   Runnable onHalfClose = () -> {};
   Runnable onCancel = () -> {};
 
+  /**
+   * Lets a long-lived call of one of etcd's users check what it still may do. Without this, the
+   * call ends when its caller loses any permission.
+   */
+  @Nullable Consumer<CallerAuthorizer> onAccessChange;
+
   /** Gets the final status, for metrics. */
   Consumer<Status> onEnd = _ -> {};
 
@@ -57,6 +63,9 @@ final class EtcdCall<R> {
 
   /** Null while the call needs a leader. */
   private @Nullable SerializableReads staleReads;
+
+  /** The id of the etcd user that has logged in, who outlasts a change of password; else 0. */
+  private int etcdUser;
 
   private boolean hasEnded;
 
@@ -216,7 +225,21 @@ final class EtcdCall<R> {
   private void submit(ClientRequest request, Completion completion) {
     readsForWrite &= !request.isWrite();
     refuseIf(staleReads != null || served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
-    refuseIf(served.authorizerOf(caller).allows(request) ? null : EtcdErrors.PERMISSION_DENIED);
+    CallerAuthorizer authorizer = authorizer();
+    refuseIf(authorizer.allows(request) ? null : authorizer.denial());
+    if (authorizer.sharesLeases()) {
+      new LeaseAccess(this).submit(request, completion);
+    } else {
+      submitUnchecked(request, completion);
+    }
+  }
+
+  /** The keyspace with the endpoint's permissions, for what the service authorizes itself. */
+  HistoryCalls keyspaceUnchecked() {
+    return new HistoryCalls(this::submitUnchecked, served.keyspace());
+  }
+
+  private void submitUnchecked(ClientRequest request, Completion completion) {
     Completion guarded = outcome -> run(() -> completion.completed(outcome));
     if (staleReads == null) {
       served.submit(request, guarded, () -> hasEnded ? 0 : replies.millisLeft());
@@ -313,12 +336,38 @@ final class EtcdCall<R> {
   }
 
   CallerAuthorizer authorizer() {
+    CallerAuthorizer current = loginAuthorizer();
+    if (current.isLikeEtcd()) {
+      etcdUser = current.user().id();
+    }
+    return etcdUser != 0 && current.mustLogIn() ? served.authorizerOf(caller, etcdUser) : current;
+  }
+
+  /** What the caller's credentials would allow in a new call. */
+  CallerAuthorizer loginAuthorizer() {
     return served.authorizerOf(caller);
   }
 
-  /** The hub reads with the endpoint's permissions, so check this before each watch. */
-  boolean mayWatch(KeyInterval keys) {
-    return served.authorizerOf(caller).mayWatch(keys);
+  /**
+   * The hub reads with the endpoint's permissions, so call this before watching. The call ends if
+   * its caller may not read the keys, now or later.
+   */
+  void requireWatch(KeyInterval keys) {
+    onAccessChange = now -> EtcdErrors.require(now.mayWatch(keys), now.denial());
+    onAccessChange.accept(authorizer());
+  }
+
+  /** Applies a changed user table to a long-lived call, which it may end. */
+  void recheckAccess(CallerAuthorizer before) {
+    CallerAuthorizer now = authorizer();
+    if (now.isAskedToLogIn(before)) {
+      end(EtcdErrors.AUTH_WAS_ENABLED);
+    } else if (onAccessChange != null && (before.isLikeEtcd() || now.isLikeEtcd())) {
+      Consumer<CallerAuthorizer> check = onAccessChange;
+      run(() -> check.accept(now));
+    } else if (!now.covers(before)) {
+      end(EtcdErrors.PERMISSION_DENIED);
+    }
   }
 
   /** Replaces the call's stream of watches. It is closed with the call. */

@@ -40,6 +40,11 @@ final class EtcdErrors {
   static final Status NO_CLUSTER =
       Status.UNAVAILABLE.withDescription("apexkv: the endpoint reaches no leader; see its log");
 
+  /** After UNAVAILABLE, a client that has a password logs in, and resumes its streams. */
+  static final Status AUTH_WAS_ENABLED =
+      Status.UNAVAILABLE.withDescription(
+          "apexkv: authentication was enabled; log in and call again");
+
   /** Not UNAVAILABLE: clients would resume their watches in a new keyspace, at old revisions. */
   static final Status NO_KEYSPACE =
       Status.FAILED_PRECONDITION.withDescription("apexkv: the endpoint's keyspace was dropped");

@@ -5,6 +5,7 @@ import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
+import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.KVGrpc;
@@ -38,7 +39,8 @@ public final class EtcdServices {
       long memoryBytes,
       Retention retention,
       boolean allowsStaleReads,
-      int maxTxnOps) {}
+      int maxTxnOps,
+      AuthSettings auth) {}
 
   /** etcd's default limit for each list of a Txn. */
   public static final int DEFAULT_MAX_TXN_OPS = 128;
@@ -86,6 +88,8 @@ public final class EtcdServices {
     add(ElectionGrpc.getLeaderMethod(), ElectionService::leader);
     add(ElectionGrpc.getObserveMethod(), ObserveCall::begin);
     add(ElectionGrpc.getResignMethod(), ElectionService::resign);
+    LoginService logins = new LoginService(served, link);
+    add(AuthGrpc.getAuthenticateMethod(), logins::authenticate);
     new AuthService(served, link, this).register();
 
     StatusService status = new StatusService(served, settings.urls());
@@ -93,7 +97,7 @@ public final class EtcdServices {
     add(MaintenanceGrpc.getDefragmentMethod(), status::defragment);
     add(
         MaintenanceGrpc.getSnapshotMethod(),
-        new SnapshotService(link, scheduler, snapshots)::snapshot);
+        logins.afterRehash(new SnapshotService(link, scheduler, snapshots)::snapshot));
     if (local == null) {
       add(MaintenanceGrpc.getStatusMethod(), status::status);
       add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
@@ -145,6 +149,7 @@ public final class EtcdServices {
         switch (name) {
           case "Authenticate" -> _ -> {};
           case "MemberList", "AuthStatus" -> CallerAuthorizer::requireMonitor;
+          case "Watch", "Txn" -> CallerAuthorizer::requireAdmission;
           default -> CallerAuthorizer::requireAccess;
         };
     Opener<Q, R> admitting =

@@ -1,48 +1,77 @@
 package io.apexkv.etcd.service;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
+import io.apexkv.kernel.users.RangeGrant;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
-import io.apexkv.kernel.users.UserRules;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.grpc.Status;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
- * etcd's users and roles, as a view of the cluster's user table. For keyspace 7, the name {@code
- * app} is stored as {@code etcd7.app}, so etcd's root reaches no other user, role or keyspace. The
- * empty role {@code etcd7-auth-enabled} marks that callers must log in.
+ * etcd's users and roles of one keyspace, as a view of the cluster's user table. They are stored
+ * under {@link EtcdNames}. A change returns the next table, or throws etcd's error.
+ *
+ * @param level the cluster's level
  */
-record EtcdUsers(UserTable table, int keyspace) {
+record EtcdUsers(UserTable table, int keyspace, int level) {
 
-  private static final String ROOT = "root";
+  static final String ROOT = "root";
+  private static final Status INVALID = EtcdErrors.invalid("invalid auth management");
 
-  private String stored(String name) {
-    return "etcd" + keyspace + "." + name;
+  EtcdUsers with(UserTable other) {
+    return new EtcdUsers(other, keyspace, level);
+  }
+
+  String stored(String name) {
+    return EtcdNames.stored(keyspace, name);
+  }
+
+  /** Whether a stored name is one of this view. */
+  boolean owns(String name) {
+    return name.startsWith(stored(""));
+  }
+
+  /** Whether new passwords get etcd's hash. */
+  boolean usesBcrypt() {
+    return FeatureGate.ETCD_USERS.isOpenAt(level);
   }
 
   /** etcd's names among stored names, sorted. */
   List<String> namesOf(Stream<String> all) {
-    String prefix = stored("");
-    return all.filter(name -> name.startsWith(prefix))
-        .map(name -> name.substring(prefix.length()))
+    return all.filter(this::owns)
+        .map(name -> name.substring(stored("").length()))
         .sorted()
         .toList();
   }
 
-  private String marker() {
-    return "etcd" + keyspace + "-auth-enabled";
+  boolean isEnabled() {
+    return table.hasEtcdAuth(keyspace);
   }
 
-  boolean isEnabled() {
-    return table.roleNamed(marker()) != null;
+  /** A user's permissions in this keyspace, including those that were granted with ./apex. */
+  EtcdPermissions permissionsOf(UserRow user) {
+    List<RangeGrant> all = new ArrayList<>();
+    for (RoleRow role : table.roles()) {
+      if (user.roles().contains(role.name())) {
+        all.addAll(owns(role.name()) ? role.ranges() : List.of());
+        role.grants().stream()
+            .filter(grant -> grant.permission() != Permission.MONITOR)
+            .filter(
+                grant -> grant.keyspace() == keyspace || grant.keyspace() == Grant.EVERY_KEYSPACE)
+            .forEach(grant -> all.add(EtcdPermissions.of(grant)));
+      }
+    }
+    return new EtcdPermissions(all);
   }
 
   boolean isRoot(UserRow user) {
@@ -70,27 +99,26 @@ record EtcdUsers(UserTable table, int keyspace) {
     require(
         isRoot(existing(findUser(ROOT), "root user does not exist")),
         "root user does not have root role");
-    return table.with(new RoleRow(marker(), List.of()));
+    return table.with(new RoleRow(EtcdNames.authEnabled(keyspace), List.of()));
   }
 
   UserTable disable() {
-    RoleRow marker = table.roleNamed(marker());
+    RoleRow marker = table.roleNamed(EtcdNames.authEnabled(keyspace));
     return marker == null ? table : table.without(marker);
   }
 
-  UserTable addUser(String name, List<Secret> secrets) {
+  /** The credentials are a function of the user's id. */
+  UserTable addUser(String name, IntFunction<List<Secret>> secrets) {
     EtcdErrors.require(!name.isEmpty(), EtcdErrors.NO_USER_NAME);
     require(findUser(name) == null, "user name already exists");
-    return table.with(table.newUser(valid(name)).withSecrets(secrets));
+    UserRow user = table.newUser(stored(name));
+    return table.with(user.withSecrets(secrets.apply(user.id())));
   }
 
-  UserTable setSecrets(String name, List<Secret> secrets) {
-    EtcdErrors.require(
-        !secrets.isEmpty(),
-        Status.INVALID_ARGUMENT.withDescription(
-            "apexkv: give a password; hashedPassword is not supported"));
-    requireOnlyThisKeyspace(user(name));
-    return table.with(user(name).withSecrets(secrets));
+  UserTable setSecrets(String name, IntFunction<List<Secret>> secrets) {
+    UserRow user = user(name);
+    requireOnlyThisKeyspace(user);
+    return table.with(user.withSecrets(secrets.apply(user.id())));
   }
 
   UserTable deleteUser(String name) {
@@ -129,10 +157,10 @@ record EtcdUsers(UserTable table, int keyspace) {
     }
     EtcdErrors.require(!name.isEmpty(), EtcdErrors.invalid("role name is empty"));
     require(table.roleNamed(stored(name)) == null, "role name already exists");
-    return table.with(new RoleRow(valid(name), List.of()));
+    return table.with(new RoleRow(stored(name), List.of()));
   }
 
-  private RoleRow rootRole() {
+  RoleRow rootRole() {
     return new RoleRow(stored(ROOT), List.of(new Grant(Permission.WRITE, keyspace, "")));
   }
 
@@ -144,19 +172,30 @@ record EtcdUsers(UserTable table, int keyspace) {
         table.without(role(name)).roles());
   }
 
-  /** Replaces a role's permission on a prefix; null revokes it. The role root keeps all keys. */
-  UserTable setPermission(String name, String prefix, @Nullable Permission permission) {
-    RoleRow role = role(name);
-    List<Grant> grants = new ArrayList<>(role.grants());
-    boolean existed =
-        grants.removeIf(each -> each.keyspace() == keyspace && each.prefix().equals(prefix));
-    if (permission == null) {
-      require(existed, "permission is not granted to the role");
-    } else {
-      grants.add(new Grant(permission, keyspace, prefix));
-      grants.sort(Comparator.comparing(Grant::prefix));
-    }
-    return name.equals(ROOT) ? table : table.with(new RoleRow(role.name(), grants));
+  /** Replaces a role's permission on the same range. The role root keeps all keys. */
+  UserTable grantPermission(String name, RangeGrant range) {
+    EtcdErrors.require(EtcdPermissions.isValid(range), INVALID);
+    List<RangeGrant> all = EtcdPermissions.of(role(name), keyspace);
+    all.removeIf(each -> hasSameKeys(each, range));
+    all.add(range);
+    return withPermissions(name, all);
+  }
+
+  UserTable revokePermission(String name, RangeGrant range) {
+    List<RangeGrant> all = EtcdPermissions.of(role(name), keyspace);
+    require(
+        all.removeIf(each -> hasSameKeys(each, range)), "permission is not granted to the role");
+    return withPermissions(name, all);
+  }
+
+  private static boolean hasSameKeys(RangeGrant one, RangeGrant other) {
+    return one.key().equals(other.key()) && one.end().equals(other.end());
+  }
+
+  private UserTable withPermissions(String name, List<RangeGrant> all) {
+    return name.equals(ROOT)
+        ? table
+        : table.with(EtcdPermissions.replace(role(name), keyspace, all));
   }
 
   /** Otherwise etcd's root could take over permissions that an admin has added with ./apex. */
@@ -170,17 +209,8 @@ record EtcdUsers(UserTable table, int keyspace) {
             "apexkv: it has permissions outside this keyspace; revoke those with ./apex first"));
   }
 
-  private String valid(String name) {
-    EtcdErrors.require(
-        UserRules.isName(stored(name)),
-        Status.INVALID_ARGUMENT.withDescription(
-            "apexkv: a name has at most %d of the characters A-Z a-z 0-9 _ . @ -"
-                .formatted(UserRules.MAX_NAME_CHARACTERS - stored("").length())));
-    return stored(name);
-  }
-
   private void protectRoot(boolean removesRoot) {
-    EtcdErrors.require(!removesRoot || !isEnabled(), EtcdErrors.invalid("invalid auth management"));
+    EtcdErrors.require(!removesRoot || !isEnabled(), INVALID);
   }
 
   private static <T> T existing(@Nullable T row, String otherwise) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Empty;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.LeaseState;
+import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
@@ -76,7 +77,28 @@ final class LeaseService {
                   call.answering(
                       status -> reply.setHeader(call.header(status.revision())).build()));
         };
-    call.keyspace().leases(call.then(found));
+    CallerAuthorizer caller = call.authorizer();
+    Runnable listOwn = () -> call.keyspace().leases(call.then(found));
+    if (!caller.sharesLeases() || caller.mayWriteAllKeys()) {
+      listOwn.run();
+      return;
+    }
+    // etcd lists all leases if the caller may read all their keys, and refuses otherwise.
+    call.keyspaceUnchecked()
+        .leases(
+            call.then(
+                all ->
+                    new LeaseAccess(call)
+                        .check(
+                            all.stream().map(LeaseState::id).iterator(),
+                            Permission.READ,
+                            isAllowed -> {
+                              if (isAllowed) {
+                                found.accept(all);
+                              } else {
+                                listOwn.run();
+                              }
+                            })));
   }
 
   /** For a call to which a missing lease is no error. That case gets the newest revision. */

@@ -52,7 +52,7 @@ final class ObserveCall implements HubWatch.Listener {
   }
 
   private void follow(RangeResult found, long revision) {
-    EtcdErrors.require(call.mayWatch(candidates), EtcdErrors.PERMISSION_DENIED);
+    call.requireWatch(candidates);
     call.releaseAnswers();
     Optional<KeyVersion> leader = ElectionService.oldest(found.versions());
     KeyInterval watched = leader.map(version -> KeyInterval.of(version.key())).orElse(candidates);

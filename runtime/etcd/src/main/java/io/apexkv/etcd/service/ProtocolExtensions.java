@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
@@ -33,6 +34,17 @@ public final class ProtocolExtensions {
 
   /** The CompareTarget value for a lease comparison. */
   public static final int LEASE_TARGET = 4;
+
+  /** Fields of AuthUserAddRequest. */
+  public static final int USER_OPTIONS = 3;
+
+  public static final int ADDED_HASH = 4;
+
+  /** Field of AuthUserChangePasswordRequest. */
+  public static final int CHANGED_HASH = 3;
+
+  /** The encoded UserAddOptions of a user without a password. */
+  public static final ByteString NO_PASSWORD = field(1, 1).toByteString();
 
   /** On the wire, a list of leases is a list of members that have only their ids. */
   public static final MethodDescriptor<Empty, MemberListResponse> LEASES =
@@ -78,6 +90,19 @@ public final class ProtocolExtensions {
   public static long number(Message message, int field) {
     List<Long> values = message.getUnknownFields().getField(field).getVarintList();
     return values.isEmpty() ? 0 : values.getLast();
+  }
+
+  /** Reads a string or message from a message's unknown fields; empty if it is missing. */
+  public static ByteString bytes(Message message, int field) {
+    List<ByteString> values = message.getUnknownFields().getField(field).getLengthDelimitedList();
+    return values.isEmpty() ? ByteString.EMPTY : values.getLast();
+  }
+
+  /** Builds a string or message field, for a builder's {@code mergeUnknownFields}. */
+  public static UnknownFieldSet field(int field, ByteString value) {
+    return UnknownFieldSet.newBuilder()
+        .addField(field, UnknownFieldSet.Field.newBuilder().addLengthDelimited(value).build())
+        .build();
   }
 
   /** Builds a varint field, for a builder's {@code mergeUnknownFields}. */

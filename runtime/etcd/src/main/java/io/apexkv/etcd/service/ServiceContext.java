@@ -13,7 +13,6 @@ import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.users.Permissions;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -54,6 +53,7 @@ final class ServiceContext {
   final Scheduler scheduler;
   final CallMemoryBudget memory;
   final MemberDirectory members;
+  final AuthSettings auth;
 
   /** Null for a separate endpoint. */
   final @Nullable LocalMember local;
@@ -65,9 +65,9 @@ final class ServiceContext {
   private final @Nullable SerializableReads watchReads;
 
   /** The calls that may run indefinitely, each with its last checked permissions. */
-  private final Map<EtcdCall<?>, Permissions> longLivedCalls = new LinkedHashMap<>();
+  private final Map<EtcdCall<?>, CallerAuthorizer> longLivedCalls = new LinkedHashMap<>();
 
-  private final Map<List<String>, CallerAuthorizer> authorizers = new HashMap<>();
+  private final Map<List<?>, CallerAuthorizer> authorizers = new HashMap<>();
   private final List<SubmittedRequest> unsent = new ArrayList<>();
   private final WriteThrottle writeThrottle = new WriteThrottle(this::send, this::doWatchesLag);
 
@@ -99,6 +99,7 @@ final class ServiceContext {
     watchReads =
         settings.allowsStaleReads() ? new SerializableReads(this::sendForHub, replica) : null;
     this.members = members;
+    auth = settings.auth();
     retention = settings.retention();
     this.link = link;
     this.scheduler = scheduler;
@@ -139,7 +140,7 @@ final class ServiceContext {
   }
 
   EtcdUsers users() {
-    return new EtcdUsers(leaderStatus.users(), keyspace);
+    return new EtcdUsers(leaderStatus.users(), keyspace, leaderStatus.level());
   }
 
   WatchHub hub() {
@@ -151,7 +152,17 @@ final class ServiceContext {
       authorizers.clear();
     }
     return authorizers.computeIfAbsent(
-        List.of(caller.subject(), caller.token()), _ -> new CallerAuthorizer(users(), caller));
+        List.of(caller.subject(), caller.token()),
+        _ -> new CallerAuthorizer(users(), caller, auth.isStrict()));
+  }
+
+  /** For a caller that has logged in as this user, whatever its credentials are worth by now. */
+  CallerAuthorizer authorizerOf(EtcdCaller caller, int user) {
+    return authorizers.computeIfAbsent(
+        List.of(caller.subject(), caller.token(), user),
+        _ ->
+            new CallerAuthorizer(
+                users(), caller, auth.isStrict(), leaderStatus.users().user(user)));
   }
 
   /** Why a call must end now; null if it may continue. */
@@ -173,7 +184,7 @@ final class ServiceContext {
 
   /** Tracks a call, to end it if its caller loses a permission or the endpoint can't serve. */
   void supervise(EtcdCall<?> call) {
-    longLivedCalls.putIfAbsent(call, authorizerOf(call.caller).permissions());
+    longLivedCalls.putIfAbsent(call, call.authorizer());
   }
 
   void forget(EtcdCall<?> call) {
@@ -238,7 +249,7 @@ final class ServiceContext {
 
   void stop() {
     isStopping = true;
-    recheckCalls();
+    recheckCalls(false);
   }
 
   private WatchHub newHub() {
@@ -276,9 +287,11 @@ final class ServiceContext {
       compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
       authorizers.clear();
     }
-    if (!hasLeader() || !leaderStatus.users().equals(before.users())) {
+    if (!leaderStatus.users().equals(before.users())) {
       authorizers.clear();
-      recheckCalls();
+      recheckCalls(true);
+    } else if (!hasLeader()) {
+      recheckCalls(false);
     }
     while (knowsUsers() && !heldHubResponses.isEmpty()) {
       heldHubResponses.remove().run();
@@ -293,14 +306,14 @@ final class ServiceContext {
     compactor.tick();
   }
 
-  private void recheckCalls() {
+  private void recheckCalls(boolean haveUsersChanged) {
     for (EtcdCall<?> call : List.copyOf(longLivedCalls.keySet())) {
       Status rejection = rejection(call.caller.needsLeader());
-      Permissions rights = authorizerOf(call.caller).permissions();
-      Permissions before = longLivedCalls.replace(call, rights);
-      if (before != null && !rights.covers(before)) {
-        call.end(EtcdErrors.PERMISSION_DENIED);
-      } else if (rejection != null) {
+      CallerAuthorizer before = longLivedCalls.replace(call, call.authorizer());
+      if (before != null && haveUsersChanged) {
+        call.recheckAccess(before);
+      }
+      if (rejection != null) {
         call.end(rejection);
       }
     }

@@ -43,6 +43,7 @@ final class WatchCall {
     this.call = call;
     this.events = events;
     call.reserve(STREAM_BYTES);
+    call.onAccessChange = this::cancelForbidden;
     window = new RequestWindow(call);
     stream = call.openStream(revision -> call.send(reply(NO_WATCH, revision).build()));
   }
@@ -51,7 +52,7 @@ final class WatchCall {
     window.taken();
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest());
-      case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+      case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId(), "");
       case PROGRESS_REQUEST -> stream.requestProgress();
       case REQUESTUNION_NOT_SET -> {} // of a newer client; etcd ignores it too
     }
@@ -80,8 +81,12 @@ final class WatchCall {
   }
 
   private @Nullable String refusal(KeyInterval keys, long start, long chosenId) {
-    if (!call.mayWatch(keys)) {
-      return EtcdErrors.PERMISSION_DENIED.getDescription();
+    if (start < 0) {
+      return EtcdErrors.COMPACTED.getDescription();
+    }
+    CallerAuthorizer caller = call.loginAuthorizer();
+    if (!caller.mayWatch(keys)) {
+      return caller.cancelReason();
     }
     if (!keys.contains(keys.key())) {
       return "mvcc: watcher range is empty";
@@ -89,7 +94,7 @@ final class WatchCall {
     if (chosenId == NO_WATCH || (chosenId != 0 && watchers.containsKey(chosenId))) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    return start < 0 ? EtcdErrors.COMPACTED.getDescription() : null;
+    return null;
   }
 
   private long freeId() {
@@ -99,14 +104,23 @@ final class WatchCall {
     return nextId++;
   }
 
-  private void cancel(long id) {
+  private void cancelForbidden(CallerAuthorizer caller) {
+    for (Watcher watcher : List.copyOf(watchers.values())) {
+      if (!caller.mayWatch(watcher.keys)) {
+        watcher.isForbidden = true;
+        cancel(watcher.id, caller.cancelReason());
+      }
+    }
+  }
+
+  private void cancel(long id, String reason) {
     Watcher watcher = watchers.remove(id);
     if (watcher != null) {
       call.release(watcher.reservedBytes);
       stream.inTurn(
           revision -> {
             watcher.watch.cancel();
-            call.send(reply(id, revision).setCanceled(true).build());
+            call.send(reply(id, revision).setCanceled(true).setCancelReason(reason).build());
           });
     }
   }
@@ -124,10 +138,15 @@ final class WatchCall {
     private final boolean wantsDeletions;
     private final boolean wantsPrevious;
     private final boolean wantsFragments;
+    private final KeyInterval keys;
     private final HubWatch watch;
+
+    /** It gets no more events, although the hub cancels it only in turn. */
+    private boolean isForbidden;
 
     Watcher(long id, KeyInterval keys, WatchCreateRequest request) {
       this.id = id;
+      this.keys = keys;
       start = request.getStartRevision();
       reservedBytes = WATCH_BYTES + keys.key().length + keys.end().length;
       wantsPuts = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT);
@@ -150,7 +169,7 @@ final class WatchCall {
       WatchResponse.Builder reply = reply(id, complete);
       long bytes = 0;
       for (KeyChange change : changes) {
-        if (change.version().isDeletion() ? !wantsDeletions : !wantsPuts) {
+        if (isForbidden || (change.version().isDeletion() ? !wantsDeletions : !wantsPuts)) {
           continue;
         }
         Event event = events.of(change, changes, wantsPrevious, call);
@@ -174,7 +193,9 @@ final class WatchCall {
 
     @Override
     public void progressed(long revision) {
-      call.send(reply(id, revision).build());
+      if (!isForbidden) {
+        call.send(reply(id, revision).build());
+      }
     }
 
     /** A revision that is too large counts as compacted: only that makes clients list again. */

@@ -1,6 +1,5 @@
 package io.apexkv.etcd.service;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apexkv.kernel.users.Grant;
@@ -17,26 +16,19 @@ class EtcdUsersTest {
 
   private static final List<Secret> SECRETS = List.of(Secrets.ofToken("new"));
 
-  private final EtcdUsers users = view(view(UserTable.OPEN).addUser("app", List.of()));
+  private final EtcdUsers users = view(view(UserTable.OPEN).addUser("app", _ -> List.of()));
 
   private static EtcdUsers view(UserTable table) {
-    return new EtcdUsers(table, 7);
+    return new EtcdUsers(table, 7, 4);
   }
 
   @Test
   void permissionsOutsideTheKeyspaceCannotBeTakenOver() {
     EtcdUsers promoted = view(users.table().with(users.user("app").withRoles(List.of("backup"))));
-    assertThrows(StatusRuntimeException.class, () -> promoted.setSecrets("app", SECRETS));
+    assertThrows(StatusRuntimeException.class, () -> promoted.setSecrets("app", _ -> SECRETS));
 
     EtcdUsers widened =
         view(users.table().with(new RoleRow("etcd7.ops", List.of(Grant.of(Permission.ADMIN)))));
     assertThrows(StatusRuntimeException.class, () -> widened.grantRole("app", "ops"));
-  }
-
-  @Test
-  void aPasswordCanBeChangedButNotRemoved() {
-    EtcdUsers root = view(users.grantRole("app", "root"));
-    assertEquals(SECRETS, view(root.setSecrets("app", SECRETS)).user("app").secrets());
-    assertThrows(StatusRuntimeException.class, () -> root.setSecrets("app", List.of()));
   }
 }

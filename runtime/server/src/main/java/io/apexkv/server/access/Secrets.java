@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /** Creates and verifies stored credentials: token hashes, password hashes and certificate names. */
 public final class Secrets {
@@ -25,6 +27,12 @@ public final class Secrets {
   /** The maximum length of a password. */
   public static final int MAX_BYTES = 1024;
 
+  /** etcd's default cost of bcrypt. It takes about a tenth of a second. */
+  public static final int BCRYPT_COST = 10;
+
+  /** bcrypt ignores the rest of a longer password. */
+  private static final int MAX_BCRYPT_BYTES = 72;
+
   private static final int MAX_ROUNDS = 10 * PASSWORD_ROUNDS;
   private static final int TOKEN_BYTES = 32;
   private static final int SALT_BYTES = 16;
@@ -32,6 +40,9 @@ public final class Secrets {
   private static final HexFormat HEX = HexFormat.of();
   private static final Pattern PASSWORD =
       Pattern.compile("([1-9][0-9]{0,7}):((?:[0-9a-f]{2})+):[0-9a-f]+");
+
+  private static final Pattern BCRYPT =
+      Pattern.compile("\\$2[aby]\\$(0[4-9]|[12][0-9]|3[01])\\$[./A-Za-z0-9]{53}");
 
   private Secrets() {}
 
@@ -64,8 +75,37 @@ public final class Secrets {
     return new Secret(Secret.Kind.PASSWORD, pbkdf2(password, random(SALT_BYTES), rounds));
   }
 
-  /** Takes as long as {@link #ofPassword}. */
-  static boolean isPassword(Secret secret, String password) {
+  /** Whether bcrypt covers all of a password. */
+  public static boolean fitsBcrypt(String password) {
+    return password.getBytes(StandardCharsets.UTF_8).length <= MAX_BCRYPT_BYTES;
+  }
+
+  /** Hashes a password as etcd does. */
+  public static Secret ofBcrypt(String password, int cost) {
+    return new Secret(Secret.Kind.PASSWORD, bcrypt(password, random(SALT_BYTES), cost));
+  }
+
+  /**
+   * The credential for a hash that was made elsewhere. Unless that is a bcrypt hash, it matches no
+   * password. The id keeps it unique, because users may share a hash.
+   */
+  public static Secret ofHash(String hash, int user) {
+    Matcher parts = BCRYPT.matcher(hash);
+    return new Secret(Secret.Kind.PASSWORD, (parts.lookingAt() ? parts.group() : "") + ":" + user);
+  }
+
+  /** A credential's bcrypt hash; empty if it has none. */
+  public static String bcryptOf(Secret secret) {
+    Matcher parts = BCRYPT.matcher(secret.text());
+    return secret.isBcrypt() && parts.lookingAt() ? parts.group() : "";
+  }
+
+  /** Takes as long as hashing the password did. */
+  public static boolean isPassword(Secret secret, String password) {
+    String hash = bcryptOf(secret);
+    if (!hash.isEmpty()) {
+      return OpenBSDBCrypt.checkPassword(hash, password.getBytes(StandardCharsets.UTF_8));
+    }
     Matcher parts = PASSWORD.matcher(secret.text());
     if (!parts.matches() || Integer.parseInt(parts.group(1)) > MAX_ROUNDS) {
       return false;
@@ -77,11 +117,22 @@ public final class Secrets {
 
   /**
    * Derives a token from a password, salted with that password's stored hash. The stored hash does
-   * not reveal the token. Takes as long as {@link #ofPassword}.
+   * not reveal the token. Takes as long as hashing the password did.
    */
   public static String tokenOf(Secret stored, String password) {
+    byte[] salt = HEX.parseHex(sha256(stored.text()));
+    Matcher parts = BCRYPT.matcher(stored.text());
     return TOKEN_PREFIX
-        + sha256(pbkdf2(password, HEX.parseHex(sha256(stored.text())), PASSWORD_ROUNDS));
+        + sha256(
+            parts.lookingAt()
+                ? bcrypt(
+                    password, Arrays.copyOf(salt, SALT_BYTES), Integer.parseInt(parts.group(1)))
+                : pbkdf2(password, salt, PASSWORD_ROUNDS));
+  }
+
+  /** Like {@link #noPassword}, for bcrypt. */
+  public static Secret noBcrypt(int cost) {
+    return ofHash((cost < 10 ? "$2a$0" : "$2a$") + cost + "$" + ".".repeat(53), 0);
   }
 
   /** A dummy hash that matches no password, and takes as long to verify as a real hash. */
@@ -93,6 +144,10 @@ public final class Secrets {
   static boolean areEqual(String one, String other) {
     return MessageDigest.isEqual(
         one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String bcrypt(String password, byte[] salt, int cost) {
+    return OpenBSDBCrypt.generate("2a", password.getBytes(StandardCharsets.UTF_8), salt, cost);
   }
 
   private static String pbkdf2(String password, byte[] salt, int rounds) {

@@ -2,6 +2,7 @@ package io.apexkv.server.access;
 
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
+import io.apexkv.kernel.users.RangeGrant;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
@@ -31,7 +32,12 @@ public final class UserFormatter {
                 last.roles(),
                 next.roles(),
                 RoleRow::name,
-                role -> role.grants().stream().map(UserFormatter::describe).toList().toString()))
+                role ->
+                    Stream.concat(
+                            role.grants().stream().map(UserFormatter::describe),
+                            role.ranges().stream().map(UserFormatter::describe))
+                        .toList()
+                        .toString()))
         .collect(Collectors.joining("; "));
   }
 
@@ -56,6 +62,14 @@ public final class UserFormatter {
   /** A permission's name on the command line. */
   public static String label(Permission right) {
     return right.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** One of etcd's permissions, with one character per byte of its keys. */
+  public static String describe(RangeGrant range) {
+    String end = range.end().equals("\0") ? "" : range.end();
+    return (range.reads() ? "read" : "")
+        + (range.writes() ? "write " : " ")
+        + (range.end().isEmpty() ? range.key() : "[" + range.key() + ", " + end + ")");
   }
 
   private static String describe(Grant grant) {

@@ -1,0 +1,35 @@
+package io.apexkv.kernel.users;
+
+/**
+ * The names of etcd's users and roles in the user table. For keyspace 7, {@code app} is stored as
+ * {@code etcd7.app}, so etcd's root reaches no other user, role or keyspace.
+ */
+public final class EtcdNames {
+
+  private static final String PREFIX = "etcd";
+
+  private EtcdNames() {}
+
+  public static String stored(int keyspace, String name) {
+    return PREFIX + keyspace + "." + name;
+  }
+
+  /** The name of etcd's root user, and of its role. */
+  public static String root(int keyspace) {
+    return stored(keyspace, "root");
+  }
+
+  /** The name of the empty role that exists while a keyspace's callers must log in. */
+  public static String authEnabled(int keyspace) {
+    return PREFIX + keyspace + "-auth-enabled";
+  }
+
+  /** Whether a stored name belongs to etcd's users or roles of any keyspace. */
+  public static boolean isStored(String name) {
+    int at = PREFIX.length();
+    while (at < name.length() && name.charAt(at) >= '0' && name.charAt(at) <= '9') {
+      at++;
+    }
+    return name.startsWith(PREFIX) && at > PREFIX.length() && name.startsWith(".", at);
+  }
+}

@@ -1,0 +1,23 @@
+package io.apexkv.etcd.service;
+
+import io.apexkv.server.access.Secrets;
+import java.time.Duration;
+
+/**
+ * How an endpoint treats etcd's users.
+ *
+ * @param isStrict whether they have the stricter rules of the cluster's own users: a user with only
+ *     some keys sees only its own leases, and a stream ends with any permission or its password
+ * @param bcryptCost the cost of new password hashes
+ * @param tokenTtl how long an unused token stays valid; zero for ever
+ */
+public record AuthSettings(boolean isStrict, int bcryptCost, Duration tokenTtl) {
+
+  /** For a separate endpoint. */
+  public static final AuthSettings STRICT =
+      new AuthSettings(true, Secrets.BCRYPT_COST, Duration.ZERO);
+
+  /** For an endpoint inside a node. */
+  public static final AuthSettings LIKE_ETCD =
+      new AuthSettings(false, Secrets.BCRYPT_COST, Duration.ZERO);
+}

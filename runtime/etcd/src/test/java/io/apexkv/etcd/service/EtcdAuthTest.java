@@ -1,0 +1,135 @@
+package io.apexkv.etcd.service;
+
+import static io.apexkv.kernel.users.Permission.READ;
+import static io.apexkv.kernel.users.Permission.WRITE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.apexkv.client.history.KeyInterval;
+import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserRules;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.server.access.Secrets;
+import io.etcd.jetcd.api.Permission;
+import io.etcd.jetcd.api.Permission.Type;
+import io.etcd.jetcd.api.Role;
+import io.etcd.jetcd.api.User;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EtcdAuthTest {
+
+  private static final String HASH = Secrets.ofBcrypt("pw", 4).text();
+  private static final String LONG_NAME = "system:node/\u00e4 " + "x".repeat(100);
+
+  private final EtcdAuth saved =
+      new EtcdAuth(
+          List.of(
+              user("app", HASH, "mixed"),
+              user("certified", "").toBuilder()
+                  .mergeUnknownFields(ProtocolExtensions.field(4, ProtocolExtensions.NO_PASSWORD))
+                  .build(),
+              user("lost", ""),
+              user("root", HASH.replace("$2a$", "$2y$"), "root"),
+              user(LONG_NAME, HASH)),
+          List.of(
+              Role.newBuilder()
+                  .setName(bytes("mixed"))
+                  .addKeyPermission(permission(Type.READ, "a", "c"))
+                  .addKeyPermission(permission(Type.READWRITE, "c", "d"))
+                  .addKeyPermission(permission(Type.READ, "k", ""))
+                  .addKeyPermission(permission(Type.WRITE, "w", "\0"))
+                  .build(),
+              Role.newBuilder().setName(bytes("root")).build()),
+          true);
+
+  private final UserTable table = saved.applyTo(UserTable.OPEN, 7);
+  private final EtcdUsers users = new EtcdUsers(table, 7, 4);
+
+  private static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+
+  private static User user(String name, String hash, String... roles) {
+    return User.newBuilder()
+        .setName(bytes(name))
+        .setPassword(bytes(hash))
+        .addAllRoles(List.of(roles))
+        .build();
+  }
+
+  private static Permission permission(Type type, String key, String end) {
+    return Permission.newBuilder()
+        .setPermType(type)
+        .setKey(bytes(key))
+        .setRangeEnd(bytes(end))
+        .build();
+  }
+
+  private static KeyInterval keys(String key, String end) {
+    return new KeyInterval(key.getBytes(ISO_8859_1), end.getBytes(ISO_8859_1));
+  }
+
+  @Test
+  void everythingSurvivesTheTableAndItsFormat() {
+    ByteBuffer stored = UserCodec.encode(table);
+    assertEquals(table, UserCodec.decode(stored, 0, stored.capacity()));
+    assertEquals(saved, EtcdAuth.of(table, 7));
+    assertEquals(table, saved.applyTo(table, 7));
+    assertEquals(EtcdAuth.NONE, EtcdAuth.of(table, 77));
+    assertEquals(UserTable.OPEN.roles(), EtcdAuth.NONE.applyTo(table, 7).roles());
+  }
+
+  @Test
+  void onlyTheNewLevelStoresIt() {
+    assertEquals("", UserRules.problem(UserTable.OPEN, table));
+    assertEquals("", UserRules.problemOfLevel(table, 4));
+    for (EtcdAuth part :
+        List.of(
+            new EtcdAuth(List.of(), saved.roles(), false),
+            new EtcdAuth(List.of(user("app", HASH)), List.of(), false),
+            new EtcdAuth(List.of(user("a b", "")), List.of(), false))) {
+      assertTrue(
+          UserRules.problemOfLevel(part.applyTo(UserTable.OPEN, 7), 3).contains("needs level 4"));
+    }
+  }
+
+  @Test
+  void aTableWithoutRangesKeepsTheReleasedFormat() {
+    UserTable plain = new EtcdAuth(saved.users(), List.of(), true).applyTo(UserTable.OPEN, 7);
+    assertEquals(1, UserCodec.encode(plain).get(0));
+  }
+
+  @Test
+  void permissionsAddUpButNeverWiden() {
+    EtcdPermissions app = users.permissionsOf(users.user("app"));
+    assertTrue(app.allows(READ, keys("b", "d")));
+    assertFalse(app.allows(READ, keys("b", "d\0")));
+    assertFalse(app.allows(WRITE, keys("b", "d")));
+    assertTrue(app.allows(READ, keys("k", "")));
+    assertFalse(app.allows(READ, keys("k\0", "")));
+    assertTrue(app.allows(WRITE, keys("x", "\0")));
+    assertFalse(app.allows(READ, keys("x", "")));
+    assertEquals(List.of(new Grant(WRITE, 7, "c")), users.role("mixed").grants());
+  }
+
+  @Test
+  void aLostPasswordMatchesNothingUntilItIsReset() {
+    assertTrue(Secrets.isPassword(users.user("root").secrets().getFirst(), "pw"));
+    assertFalse(Secrets.isPassword(users.user("root").secrets().getFirst(), "other"));
+    assertFalse(Secrets.isPassword(users.user("lost").secrets().getFirst(), ""));
+    assertEquals(List.of("lost"), saved.lostPasswords());
+    assertEquals(
+        List.of("app", "lost", LONG_NAME),
+        saved.withoutPasswords().withPassword("root", "new").lostPasswords());
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> new EtcdAuth(List.of(), List.of(), true).applyTo(table, 7));
+  }
+}
