@@ -4,7 +4,7 @@ package io.apexkv.kernel;
  * The identity of a client connection, as authenticated by the host.
  *
  * @param user {@link #DEFAULT_USER}, {@link #SERVER}, or the id of a user who has logged in
- * @param secret the id of the secret used to log in; else 0
+ * @param secret the id of the secret used to log in; else 0, except for {@link #MEMBER}
  * @param addressId equal and nonzero for all callers from one address; 0 if it is unknown
  * @param isTranslated whether the host translates the frames from another protocol. The host then
  *     ensures that the client names no hidden key, and checks the keys of a LONG_TXN
@@ -26,6 +26,12 @@ public record Principal(int user, long secret, int addressId, boolean isTranslat
   /** The principal of a connection that the host has not identified. */
   public static final Principal UNKNOWN = new Principal(DEFAULT_USER, 0, 0, false);
 
+  /**
+   * A client in a server's process, on a connection without TLS. It is the default user, but keeps
+   * that user's permissions at a {@link io.apexkv.kernel.users.ClosedPort}.
+   */
+  public static final Principal MEMBER = new Principal(DEFAULT_USER, 1, 0, false);
+
   /** One caller may use at most this multiple of the capacity that it leaves free. */
   private static final int MAX_USED_TO_FREE_RATIO = 3;
 
@@ -34,6 +40,11 @@ public record Principal(int user, long secret, int addressId, boolean isTranslat
    */
   public int quotaKey() {
     return user == DEFAULT_USER ? ANONYMOUS | (addressId & SERVER) : user;
+  }
+
+  /** Whether this is {@link #MEMBER}, from any address. */
+  public boolean isMember() {
+    return user == DEFAULT_USER && secret == MEMBER.secret;
   }
 
   /** The quota key of a session's owner. */

@@ -73,11 +73,12 @@ public final class ConnectionPermissions {
       return;
     }
     Principal who = connection.who;
+    long key = 2L * who.user() + (who.isMember() ? 1 : 0);
     Permissions permissions =
-        table != null && !table.knows(who) ? Permissions.NONE : byUser.get(who.user());
+        table != null && !table.knows(who) ? Permissions.NONE : byUser.get(key);
     if (permissions == null) {
       permissions = permissionsOf(who);
-      byUser.put(who.user(), permissions);
+      byUser.put(key, permissions);
     }
     if (permissions.covers(connection.permissions)) {
       connection.permissions = permissions;

@@ -99,7 +99,12 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
     if (who.user() == Principal.SERVER) {
       return Permissions.ALL;
     }
-    return knows(who) ? permissionsOf(Objects.requireNonNull(user(who.user()))) : Permissions.NONE;
+    if (!knows(who)) {
+      return Permissions.NONE;
+    }
+    UserRow user = Objects.requireNonNull(user(who.user()));
+    ClosedPort port = who.isMember() ? null : ClosedPort.of(this);
+    return port == null ? permissionsOf(user) : port.permissionsOf(this, user);
   }
 
   /** What a user of this table may do. */

@@ -69,7 +69,8 @@ public enum FeatureGate {
   CROSS_PARTITION_READS(4, Source.MAP, "Reads across partitions take no locks and no log entries."),
   FUSED_COMMIT(4, Source.MAP, "Two-phase commit takes fewer log entries at its coordinator."),
   ETCD_USERS(4, Source.MAP, "etcd's users have bcrypt hashes, any name, and any permission."),
-  RELAYS(4, Source.MAP, "Servers without a working link communicate through a third server.");
+  RELAYS(4, Source.MAP, "Servers without a working link communicate through a third server."),
+  CLOSED_PEER_PORT(4, Source.MAP, "etcd's authentication also closes the peer port of as-etcd.");
 
   /** Whose level opens a gate on a node. The superblock follows the map, so tools ask the map. */
   public enum Source {

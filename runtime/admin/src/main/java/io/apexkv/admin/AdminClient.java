@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.text.Amounts;
+import io.apexkv.server.access.PeerPortRisk;
 import io.apexkv.server.meter.HistoryTraffic;
 import io.apexkv.server.tls.CertificateExpiry;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Sends administrative requests to one node, each call on a new connection. Nodes before version
@@ -82,6 +84,15 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
     } catch (IOException unavailable) {
       return "";
     }
+  }
+
+  /** What an {@code as-etcd} member reports of its peer port. */
+  public PeerPortRisk peerPortRisk() {
+    String info = info();
+    return Stream.of(PeerPortRisk.values())
+        .filter(risk -> info.contains("apexkv_peer_port_risk:" + risk.word()))
+        .findAny()
+        .orElse(PeerPortRisk.NONE);
   }
 
   /** Creates the checkpoint named after this time, and returns its path once it is durable. */

@@ -2,6 +2,7 @@ package io.apexkv.admin;
 
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.server.access.PeerPortRisk;
 import io.apexkv.server.meter.HistoryTraffic;
 import io.apexkv.server.tls.CertificateExpiry;
 import java.time.Duration;
@@ -59,6 +60,14 @@ public record ClusterStatus(Map<Integer, String> addresses, Function<String, Adm
     var replies = gather(node -> Optional.of(node.info()));
     replies.values().removeIf(info -> !info.contains("apexkv_exposed:yes"));
     return List.copyOf(replies.keySet());
+  }
+
+  /** The risk that any {@code as-etcd} member reports for the peer ports. */
+  public PeerPortRisk peerPortRisk() {
+    return gather(node -> Optional.of(node.peerPortRisk())).values().stream()
+        .filter(risk -> risk != PeerPortRisk.NONE)
+        .findFirst()
+        .orElse(PeerPortRisk.NONE);
   }
 
   private <T> SortedMap<Integer, T> gather(Function<AdminClient, Optional<T>> call) {

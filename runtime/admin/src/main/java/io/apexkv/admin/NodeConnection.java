@@ -84,7 +84,10 @@ public final class NodeConnection implements AutoCloseable {
     if (bytes < ClientFrame.HEADER_BYTES) {
       throw new ProtocolException("the program that listens there is not an ApexKV node");
     }
-    return new AnswerFrame(ClientFrame.command(header, 0), read(bytes - ClientFrame.HEADER_BYTES));
+    int code = ClientFrame.command(header, 0);
+    AnswerFrame answer = new AnswerFrame(code, read(bytes - ClientFrame.HEADER_BYTES));
+    // An older node answers a member's login.
+    return code == ClientAnswer.PONG && ClientFrame.sequence(header, 0) == 0 ? receive() : answer;
   }
 
   /** Asks what the node knows of itself and its cluster. */

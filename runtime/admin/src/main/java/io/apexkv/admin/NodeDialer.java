@@ -82,7 +82,15 @@ public final class NodeDialer {
   public static NodeDialer of(ServerTls node) {
     return node.usesPeerCertificates()
         ? withTls(node::diallingContext)
-        : node.outboundIdentity().map(NodeDialer::of).orElse(PLAIN);
+        : node.outboundIdentity().map(NodeDialer::of).orElseGet(PLAIN::asMember);
+  }
+
+  /**
+   * Returns a copy that keeps the default user's permissions at a closed peer port, as servers do.
+   * A command must not use it before the cluster has admitted that command as an admin.
+   */
+  public NodeDialer asMember() {
+    return as(ClientFrame.MEMBER_NAME, "-");
   }
 
   /**
@@ -137,8 +145,9 @@ public final class NodeDialer {
 
   /** Connects to a node. The timeout applies to connecting and to each response. */
   public NodeConnection connection(String address, Duration timeout) throws IOException {
+    boolean hasPassword = !user.isEmpty() && !user.equals(ClientFrame.MEMBER_NAME);
     return new NodeConnection(
-        socket(address, user.isEmpty() ? timeout : timeout.plus(PASSWORD_CHECK_TIMEOUT)), login());
+        socket(address, hasPassword ? timeout.plus(PASSWORD_CHECK_TIMEOUT) : timeout), login());
   }
 
   /** Opens a socket for any protocol. The timeout applies to connecting and to each read. */

@@ -17,7 +17,7 @@ public final class PermissionErrors {
     if (failure != null && ErrorCause.NOT_ALLOWED.matches(failure)) {
       throw new UserMistake(
           "the cluster refuses: " + ErrorCause.NOT_ALLOWED.detail(failure) + ".",
-          "Log in as a user who has it; see docs/guides/users.md.");
+          "Log in as a user who has it; see docs/guides/users.md. For as-etcd, give --user root.");
     }
   }
 }

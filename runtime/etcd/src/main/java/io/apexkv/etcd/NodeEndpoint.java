@@ -11,6 +11,7 @@ import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.access.AuthState;
 import io.apexkv.server.meter.DiskTimes;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -95,6 +96,7 @@ public final class NodeEndpoint {
   /** Starts in the background. */
   public void start(NodeLauncher launcher, Node node, String keyspace) {
     isLive = node.meters()::isLive;
+    node.logins().setEtcdKeyspace(settings.ownsCluster ? keyspace : "");
     Thread.ofPlatform()
         .daemon()
         .name("etcd-endpoint")
@@ -105,7 +107,7 @@ public final class NodeEndpoint {
                 while (launcher.isMoving()) {
                   Thread.sleep(ClusterLink.POLL_INTERVAL);
                 }
-                serve(launcher.settings(), node.meters().disk(), keyspace);
+                serve(launcher.settings(), node.meters().disk(), node.logins(), keyspace);
               } catch (UserMistake mistake) {
                 failure = mistake;
               } catch (InterruptedException | RuntimeException bug) {
@@ -122,7 +124,7 @@ public final class NodeEndpoint {
             });
   }
 
-  private void serve(NodeSettings node, DiskTimes disk, String keyspace)
+  private void serve(NodeSettings node, DiskTimes disk, AuthState logins, String keyspace)
       throws InterruptedException {
     var own =
         new LocalMember.Settings(
@@ -142,6 +144,12 @@ public final class NodeEndpoint {
       isServing = true;
       LOG.info("serves the keyspace '{}' to etcd's clients at {}", keyspace, endpoint.url());
 
+      if (settings.ownsCluster && node.tls().peers() != TlsMode.REQUIRE) {
+        PeerPortMonitor peerPort = new PeerPortMonitor(link, logins);
+        do {
+          peerPort.check();
+        } while (!stopping.await(ClusterLink.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+      }
       stopping.await();
     }
   }

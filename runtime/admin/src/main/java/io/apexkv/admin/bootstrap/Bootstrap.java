@@ -9,6 +9,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.server.access.PeerPortRisk;
 import io.apexkv.server.node.FoundingFile;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.Node;
@@ -47,7 +48,9 @@ public final class Bootstrap {
   Bootstrap(NodeSettings settings, NodeLauncher.FirstStart first, boolean isPositional) {
     this.isPositional = isPositional;
     this.settings = settings;
-    dialer = NodeDialer.of(settings.tls());
+    // A closed peer port takes only the members that 'etcdctl member add' has announced.
+    NodeDialer own = NodeDialer.of(settings.tls());
+    dialer = first.admission() != null ? own : own.as("", "");
     groups = first.groups();
     zone = first.zone();
     admission = first.admission();
@@ -76,10 +79,11 @@ public final class Bootstrap {
   void run(Consumer<String> onWait) throws StartRefused, IOException, InterruptedException {
     Node.rehearse(settings, new ClusterId(0, 1), groups);
     List<String> peers = others.stream().map(Member::address).toList();
-    if (JoinFiles.isInterrupted(settings.dataDirectory())) {
-      join(peers);
-    } else if (admission != null) {
+    boolean isResumed = JoinFiles.isInterrupted(settings.dataDirectory());
+    if (admission != null && !(isResumed && hasJoined(peers))) {
       admission.await(peers, address);
+    }
+    if (isResumed || admission != null) {
       join(peers);
     } else if (others.isEmpty() && settings.node() != 1) {
       throw new StartRefused(
@@ -92,6 +96,13 @@ public final class Bootstrap {
     } else if (found(onWait) instanceof BootstrapStep.Join(String through)) {
       join(List.of(through));
     }
+  }
+
+  /** Whether the cluster has a server at this address. */
+  private boolean hasJoined(List<String> peers) {
+    return new MapClient(dialer, peers, MAP_TIMEOUT)
+        .await("read the map", map -> !map.servers().isEmpty()).servers().stream()
+            .anyMatch(row -> row.address().equals(address) && row.isMember());
   }
 
   /** Answers the last step: the directory is formatted, or empty again for a join. */
@@ -154,6 +165,13 @@ public final class Bootstrap {
   private void join(List<String> servers) throws StartRefused, IOException {
     if (servers.isEmpty()) {
       JoinFiles.refuseIfInterrupted(settings.dataDirectory());
+    }
+    if (admission == null
+        && new AdminClient(dialer, servers.getFirst(), PeerState.PATIENCE).peerPortRisk()
+            == PeerPortRisk.FORGED_PEER) {
+      throw new StartRefused(
+          "the cluster at " + servers.getFirst() + " has authentication, so it adds its members.",
+          "Run 'etcdctl member add', and start as-etcd with --initial-cluster-state existing.");
     }
     MapClient cluster = new MapClient(dialer, servers, MAP_TIMEOUT);
     ClusterMap map = cluster.await("read the map", _ -> true);

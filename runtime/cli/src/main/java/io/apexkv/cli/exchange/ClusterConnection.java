@@ -17,6 +17,7 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -33,6 +34,10 @@ final class ClusterConnection implements AutoCloseable {
     this.timeout = timeout;
     maps = new MapClient(nodes.addresses(), timeout);
     client = NodeConnector.client(nodes.addresses()).timeout(timeout).build();
+  }
+
+  List<String> addresses() {
+    return nodes.addresses();
   }
 
   ApexClient client() {

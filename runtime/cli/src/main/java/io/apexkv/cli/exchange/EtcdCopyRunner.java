@@ -55,6 +55,7 @@ final class EtcdCopyRunner {
     try (ProgressLine line = new ProgressLine(screen)) {
       copied = source.load(access.client()::submit, keyspace, progress(line));
     }
+    PeerPortUpdate.run(access, keyspace);
     return summarize(
         copied,
         new Facts().add("imported", copied.keys()).add("leftOut", 0).add("finished", true),

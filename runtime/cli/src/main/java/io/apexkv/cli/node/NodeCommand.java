@@ -249,7 +249,15 @@ public final class NodeCommand extends ApexCommand {
   }
 
   private String inOwnSettings(String message) {
-    return asEtcd == null ? message : ETCD_NAMES.rewrite(message);
+    return asEtcd == null ? message : withEtcdAdvice(ETCD_NAMES.rewrite(message));
+  }
+
+  /** Replaces the advice for a lost data directory, up to the end of its sentence. */
+  static String withEtcdAdvice(String message) {
+    return message.replaceAll(
+        "run 'apex server replace[^']*'[^.]*",
+        "stop this member, run 'etcdctl member remove' and 'etcdctl member add', and start it"
+            + " with an empty directory and --initial-cluster-state existing");
   }
 
   private int print(NodeConfig config) {
@@ -381,7 +389,8 @@ public final class NodeCommand extends ApexCommand {
     String why =
         switch (ending) {
           case Ending.Stopped stopped -> "";
-          case Ending.Halted halted -> halted.message();
+          case Ending.Halted halted ->
+              asEtcd == null ? halted.message() : withEtcdAdvice(halted.message());
           case Ending.Broken broken ->
               "a bug in ApexKV; the log has the stack trace: " + broken.cause();
         };

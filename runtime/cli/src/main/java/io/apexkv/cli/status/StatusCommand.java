@@ -9,6 +9,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.TerminalWidth;
+import io.apexkv.server.access.PeerPortRisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -73,15 +74,19 @@ public final class StatusCommand extends ApexCommand {
     ClusterView view = report.view();
     List<Integer> exposed =
         given.isEmpty() ? List.of() : view.status(ClusterView.PATIENCE).exposed();
+    PeerPortRisk risk =
+        given.isEmpty() ? PeerPortRisk.NONE : view.status(ClusterView.PATIENCE).peerPortRisk();
     Optional<LocalEtcdView> etcd =
         given.isEmpty() ? LocalEtcdView.of(dir.files()) : Optional.empty();
     if (json) {
-      screen.say(StatusJson.of(report, exposed, etcd));
+      screen.say(StatusJson.of(report, exposed, risk, etcd));
     } else {
       int columns = TerminalWidth.of(screen);
       new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(report);
       etcd.ifPresent(seen -> screen.paragraph(seen.sentence(dir)));
-      if (!exposed.isEmpty()) {
+      if (risk != PeerPortRisk.NONE) {
+        screen.paragraph("warning: " + risk.warning());
+      } else if (!exposed.isEmpty()) {
         String warning =
             "warning: whoever reaches "
                 + Amounts.numbered("node", exposed)

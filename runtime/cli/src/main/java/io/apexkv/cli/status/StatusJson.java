@@ -5,6 +5,7 @@ import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.text.Facts;
+import io.apexkv.server.access.PeerPortRisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,8 +25,12 @@ public final class StatusJson {
    * The line, with the nodes that accept anonymous remote clients, quorum risks, and the etcd
    * endpoint.
    */
-  static String of(StatusReport report, List<Integer> exposed, Optional<LocalEtcdView> etcd) {
+  static String of(
+      StatusReport report, List<Integer> exposed, PeerPortRisk risk, Optional<LocalEtcdView> etcd) {
     Facts facts = facts(report).add("exposed", exposed);
+    if (risk != PeerPortRisk.NONE) {
+      facts.add("peerPortRisk", risk.word()).add("warning", risk.warning());
+    }
     facts.add("quorumRisks", QuorumRisk.in(report.view()).stream().map(QuorumRisk::facts).toList());
     etcd.ifPresent(endpoint -> facts.add("etcd", endpoint.facts()));
     return facts.json();

@@ -97,8 +97,8 @@ abstract class AuthSubcommand extends ClusterCommand {
    * the servers' own calls would lose their permissions.
    */
   private static UserTable checked(UserClient cluster, UserTable last, UserTable next) {
-    if (last.permissionsOf(Principal.UNKNOWN).isUnlimited()
-        && !next.permissionsOf(Principal.UNKNOWN).isUnlimited()) {
+    if (last.permissionsOf(Principal.MEMBER).isUnlimited()
+        && !next.permissionsOf(Principal.MEMBER).isUnlimited()) {
       for (String server : cluster.servers()) {
         if (!AdminClient.of(server, ClusterView.PATIENCE)
             .info()

@@ -121,7 +121,9 @@ public final class UserClient {
         }
         if (response.isRefusal()) {
           throw refusal(
-              response.error(), "Log in as an admin: --token-file FILE, or --cluster-key FILE.");
+              response.error(),
+              "Log in as an admin: --token-file FILE, or --cluster-key FILE. For as-etcd, give"
+                  + " --user root.");
         }
       }
       if (!deadline.pause(ClusterClient.RETRY_PAUSE)) {

@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
 /** Processes of {@code as-etcd}, operated through the JSON form of etcdctl's calls. */
 final class EtcdDeployment extends Deployment {
 
+  /** What the calls authenticate with; empty before a login. */
+  String token = "";
+
   EtcdDeployment(Path root) {
     super(
         root, new Vocabulary("--listen-peer-urls", "--initial-cluster has", "etcdctl member add"));
@@ -107,6 +110,13 @@ final class EtcdDeployment extends Deployment {
         .collect(Collectors.toMap(pair -> decode(pair.group(1)), pair -> decode(pair.group(2))));
   }
 
+  void logIn(String user, String password) throws Exception {
+    String login = "{'name':'%s','password':'%s'}".formatted(user, password);
+    token =
+        call(members.getFirst(), "auth/authenticate", login)
+            .replaceFirst(".*\"token\":\"([^\"]+).*", "$1");
+  }
+
   private static String decode(String base64) {
     return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
   }
@@ -120,12 +130,12 @@ final class EtcdDeployment extends Deployment {
   }
 
   /** Repeats a call while the member is unavailable. */
-  private static String call(Instance member, String path, String json) throws Exception {
+  String call(Instance member, String path, String json) throws Exception {
     String[] response = {""};
     await(
         () -> {
           response[0] =
-              HttpText.of("http://" + member.http + "/v3/" + path, json.replace('\'', '"'));
+              HttpText.of("http://" + member.http + "/v3/" + path, json.replace('\'', '"'), token);
           return !response[0].startsWith("503 ");
         });
     assertTrue(response[0].startsWith("200 "), path + ": " + response[0]);

@@ -16,8 +16,14 @@ final class HttpText {
    * Returns "STATUS BODY", or an empty text without a response. A request with a body is a POST.
    */
   static String of(String url, String body) throws InterruptedException {
+    return of(url, body, "");
+  }
+
+  /** The same with etcd's token, unless that is empty. */
+  static String of(String url, String body, String token) throws InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(url))
+            .header(token.isEmpty() ? "Accept" : "Authorization", token.isEmpty() ? "*/*" : token)
             .timeout(Duration.ofSeconds(60))
             .method(body.isEmpty() ? "GET" : "POST", HttpRequest.BodyPublishers.ofString(body))
             .build();

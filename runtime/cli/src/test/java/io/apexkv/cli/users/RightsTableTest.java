@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Timeout(300)
 class RightsTableTest {
-  private static final Pattern REFUSAL =
+  static final Pattern REFUSAL =
       Pattern.compile(
           "NOAUTH|NOPERM|not allowed|^ERROR this user|requires a login|^HTTP/1.. 40[13] ");
   private static final Map<String, String> TOKENS = new HashMap<>(Map.of("stranger", ""));
@@ -64,7 +64,7 @@ class RightsTableTest {
   private static NodeSettings settings;
   private static String address;
 
-  private record Row(String protocol, Need need, String command) {}
+  record Row(String protocol, Need need, String command) {}
 
   @BeforeAll
   static void start() throws Exception {
@@ -123,7 +123,7 @@ class RightsTableTest {
     return new Ask(settings.port(), http.port(), Objects.requireNonNull(TOKENS.get(user)));
   }
 
-  private static List<Row> rows() throws IOException {
+  static List<Row> rows() throws IOException {
     try (var in = RightsTableTest.class.getResourceAsStream("/rights.txt")) {
       return new String(in.readAllBytes(), UTF_8)
           .lines()

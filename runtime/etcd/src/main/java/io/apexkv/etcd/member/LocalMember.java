@@ -14,6 +14,7 @@ import io.apexkv.etcd.link.OutageLogger;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.meter.DiskTimes;
 import java.io.IOException;
@@ -175,6 +176,11 @@ public final class LocalMember implements AutoCloseable {
         WithheldServers.of(description, report.map()).stream()
             .anyMatch(server -> server.node() == member.server());
     return isWithheld ? member.unreachableClientUrls() : member.clientUrls();
+  }
+
+  /** Whether enabling authentication closes the peer port. */
+  public boolean closesPeerPort() {
+    return settings.ownsCluster && report.map().allows(FeatureGate.CLOSED_PEER_PORT);
   }
 
   public boolean isLeader() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.etcd.link.ClusterAccess;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
@@ -64,8 +65,8 @@ final class AuthService {
     registry.add(AuthGrpc.getUserListMethod(), (_, call) -> listUsers(call));
     registry.add(AuthGrpc.getRoleGetMethod(), this::role);
     registry.add(AuthGrpc.getRoleListMethod(), (_, call) -> listRoles(call));
-    addChange(AuthGrpc.getAuthEnableMethod(), (_, users) -> users.enable());
-    addChange(AuthGrpc.getAuthDisableMethod(), (_, users) -> users.disable());
+    addChange(AuthGrpc.getAuthEnableMethod(), (_, users) -> withPeerPort(users.enable()));
+    addChange(AuthGrpc.getAuthDisableMethod(), (_, users) -> withPeerPort(users.disable()));
     addPreparedChange(
         AuthGrpc.getUserAddMethod(),
         request -> {
@@ -149,6 +150,11 @@ final class AuthService {
     }
     EtcdErrors.require(Secrets.ofHash(hash, 0).isBcrypt(), NO_HASH);
     return user -> List.of(Secrets.ofHash(hash, user));
+  }
+
+  private UserTable withPeerPort(UserTable table) {
+    boolean follows = served.local != null && served.local.closesPeerPort();
+    return follows ? ClosedPort.follow(table, served.keyspace()) : table;
   }
 
   private void status(EtcdCall<AuthEnableResponse> call) {

@@ -3,6 +3,8 @@ package io.apexkv.server.access;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.ClosedPort;
+import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Permissions;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
@@ -141,7 +143,7 @@ public final class AuthContext {
       return false;
     }
     announced = login;
-    if (!mustAuthenticate) {
+    if (!mustAuthenticate && !principal(false).isMember()) { // it was recorded as anonymous
       logins.audit.login(login.caller(), connection.entryPoint());
       if (login.user() != Principal.SERVER) {
         logins
@@ -155,6 +157,13 @@ public final class AuthContext {
   /** Records a denied request in the audit log. */
   public void auditDenial(String reason) {
     logins.audit.refusal(login.caller(), connection.entryPoint(), reason);
+  }
+
+  /** Makes an anonymous client a {@link Principal#MEMBER}. Like a peer, it proves nothing. */
+  public void becomeMember() {
+    if (login.user() == Principal.DEFAULT_USER) {
+      become(new Login(Principal.DEFAULT_USER, Principal.MEMBER.secret(), login.caller()));
+    }
   }
 
   /** Forgets the last login. */
@@ -172,12 +181,16 @@ public final class AuthContext {
   /**
    * Starts a login.
    *
-   * @param name the user name; optional with a token
+   * @param given the user name; optional with a token
    */
-  public Attempt logIn(String name, String secret) {
+  public Attempt logIn(String given, String secret) {
     UserSnapshot known = logins.known();
     UserTable table = known.table();
-    if (!connection.isPrivate()) {
+    boolean isNamed = !given.isEmpty() && !given.equals(UserTable.DEFAULT_NAME);
+    ClosedPort port = table != null && isNamed ? ClosedPort.of(table) : null;
+    String name = table != null && port != null ? port.storedName(table, given) : given;
+    // etcd takes passwords in plain text, and a closed port without TLS has no other way in.
+    if (!connection.isPrivate() && (port == null || !EtcdNames.isStored(name))) {
       return new Attempt(LoginFailure.IN_PLAIN_TEXT);
     }
     if (table == null || !known.isCurrent()) {
@@ -186,7 +199,6 @@ public final class AuthContext {
     if (!table.hasLogins()) {
       return new Attempt(LoginFailure.NO_USERS);
     }
-    boolean isNamed = !name.isEmpty() && !name.equals(UserTable.DEFAULT_NAME);
     if (secret.startsWith(Secrets.TOKEN_PREFIX)) {
       Secret token = Secrets.ofToken(secret);
       UserRow user = known.usersBySecret().get(token);

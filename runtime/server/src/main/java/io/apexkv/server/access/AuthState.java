@@ -23,6 +23,8 @@ public final class AuthState {
   final Audit audit;
   private final Map<LoginResult, LongAdder> counts = new EnumMap<>(LoginResult.class);
   private volatile UserSnapshot known;
+  private volatile String etcdKeyspace = "";
+  private volatile PeerPortRisk peerPortRisk = PeerPortRisk.NONE;
 
   /** The initial state, before the kernel has published its users. */
   public AuthState(Audit audit) {
@@ -46,6 +48,23 @@ public final class AuthState {
 
   public UserSnapshot known() {
     return known;
+  }
+
+  /** The keyspace whose authentication protects this node's port; empty except in as-etcd. */
+  public String etcdKeyspace() {
+    return etcdKeyspace;
+  }
+
+  public void setEtcdKeyspace(String name) {
+    etcdKeyspace = name;
+  }
+
+  public PeerPortRisk peerPortRisk() {
+    return peerPortRisk;
+  }
+
+  public void setPeerPortRisk(PeerPortRisk risk) {
+    peerPortRisk = risk;
   }
 
   /** The number of logins with this result since the node started. */

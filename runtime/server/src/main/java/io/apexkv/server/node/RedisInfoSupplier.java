@@ -87,7 +87,9 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
         bounds.connections(),
         meters.memoryBytes(),
         settings.memoryBytes(),
-        map.keyspaces().rows().stream().map(Keyspace::name).toList());
+        map.keyspaces().rows().stream().map(Keyspace::name).toList(),
+        logins.etcdKeyspace(),
+        logins.peerPortRisk());
   }
 
   private boolean awaitsPolicy() {

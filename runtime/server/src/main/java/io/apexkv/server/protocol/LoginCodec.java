@@ -18,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 final class LoginCodec implements Codec {
 
   private static final int COMMAND_AT = 4;
+  private static final ByteBuffer MEMBER_LOGIN =
+      ByteBuffer.wrap(ClientFrame.login(ClientFrame.MEMBER_NAME, ""));
 
   private final Codec inner;
   private final int node;
@@ -44,12 +46,22 @@ final class LoginCodec implements Codec {
     if (command == ClientCommand.AUTH) {
       return logIn(in, to);
     }
+    if (command == ClientCommand.PING && isMemberLogin(in)) {
+      in.consume(MEMBER_LOGIN.capacity());
+      to.badge().becomeMember();
+      return true;
+    }
     if (command != ClientCommand.PING && to.badge().mustAuthenticate()) {
       to.badge().auditDenial(AuthContext.NEEDS_LOGIN);
       to.refuse(ErrorWord.REFUSED, AuthContext.NEEDS_LOGIN);
       return false;
     }
     return refound.admits(command, in, to) && inner.next(in, to);
+  }
+
+  private static boolean isMemberLogin(Received in) {
+    int length = MEMBER_LOGIN.capacity();
+    return in.size() >= length && in.first(length).slice(in.offset(), length).equals(MEMBER_LOGIN);
   }
 
   private boolean logIn(Received in, RequestSink to) {

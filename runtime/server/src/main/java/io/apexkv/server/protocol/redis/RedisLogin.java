@@ -1,6 +1,7 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.access.AuthContext;
 import io.apexkv.server.access.LoginFailure;
 import io.apexkv.server.access.Secrets;
@@ -21,8 +22,13 @@ final class RedisLogin implements Errand {
       Conversation conversation, RedisWords words, int name, int secret, Runnable reply) {
     this.conversation = conversation;
     this.reply = reply;
-    attempt =
-        conversation.sink().badge().logIn(name == 0 ? "" : text(words, name), text(words, secret));
+    String user = name == 0 ? "" : text(words, name);
+    if (user.equals(ClientFrame.MEMBER_NAME)) {
+      conversation.sink().badge().becomeMember();
+      reply.run();
+    } else {
+      attempt = conversation.sink().badge().logIn(user, text(words, secret));
+    }
   }
 
   /** {@code AUTH token}, or {@code AUTH user secret}. */

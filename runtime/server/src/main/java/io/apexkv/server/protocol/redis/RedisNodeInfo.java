@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol.redis;
 
+import io.apexkv.server.access.PeerPortRisk;
 import java.util.List;
 
 /**
@@ -15,6 +16,7 @@ import java.util.List;
  * @param hasClusterKey whether the node was started with a cluster key
  * @param isExposed whether unauthenticated clients on other machines could use the node
  * @param keyspaces the names of the quorum keyspaces
+ * @param etcdKeyspace the keyspace of an {@code as-etcd} member; else empty
  */
 public record RedisNodeInfo(
     int node,
@@ -34,12 +36,32 @@ public record RedisNodeInfo(
     int maxClients,
     long usedMemoryBytes,
     long memoryBytes,
-    List<String> keyspaces) {
+    List<String> keyspaces,
+    String etcdKeyspace,
+    PeerPortRisk peerPortRisk) {
 
   /** A placeholder at this level, for a port without a node. */
   public static RedisNodeInfo atLevel(int level) {
     return new RedisNodeInfo(
-        0, 0, level, false, false, false, false, false, true, false, false, false, 0, 0, 0, 0, 0,
-        List.of());
+        0,
+        0,
+        level,
+        false,
+        false,
+        false,
+        false,
+        false,
+        true,
+        false,
+        false,
+        false,
+        0,
+        0,
+        0,
+        0,
+        0,
+        List.of(),
+        "",
+        PeerPortRisk.NONE);
   }
 }

@@ -57,6 +57,8 @@ final class ServerFacts {
                 fact("apexkv_cluster_key", node.hasClusterKey() ? "yes" : "no"),
                 fact("apexkv_exposed", node.isExposed() ? "yes" : "no"),
                 fact("apexkv_peer_tls", node.requiresPeerTls() ? "required" : "no"),
+                fact("apexkv_peer_port_risk", node.peerPortRisk().word()),
+                fact("apexkv_etcd_keyspace", node.etcdKeyspace()),
                 fact("apexkv_partitions", port.placement.partitions()),
                 fact("apexkv_leader_balancing", node.balancesLeaders() ? "yes" : "no"),
                 fact(

@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
+import io.apexkv.server.access.PeerPortRisk;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,7 +62,9 @@ class CrossPartitionCodecTest {
         0,
         0,
         0,
-        List.of());
+        List.of(),
+        "",
+        PeerPortRisk.NONE);
   }
 
   private List<Integer> pending() {

@@ -1,0 +1,76 @@
+package io.apexkv.kernel.users;
+
+import io.apexkv.kernel.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state in which etcd's authentication also protects the nodes' ports, which are the peer ports
+ * of {@code as-etcd}. The permissions of the default user then belong to the servers and to etcd's
+ * root, and an anonymous client may only monitor. So nobody gains a permission by it.
+ *
+ * <p>For keyspace 7, the empty role {@code etcd7-peer-port-closed} marks this state. It counts
+ * while that keyspace has authentication, also after the keyspace was dropped.
+ */
+public record ClosedPort(int keyspace) {
+
+  private static final String PREFIX = "etcd";
+  private static final String SUFFIX = "-peer-port-closed";
+  private static final Permissions MONITOR = new Permissions(List.of(Grant.of(Permission.MONITOR)));
+
+  /** Null while the ports are open. */
+  public static @Nullable ClosedPort of(UserTable table) {
+    for (RoleRow role : table.roles()) {
+      int keyspace = markedKeyspace(role);
+      if (keyspace != 0 && table.hasEtcdAuth(keyspace)) {
+        return new ClosedPort(keyspace);
+      }
+    }
+    return null;
+  }
+
+  /** Closes the ports if a keyspace has authentication, and otherwise opens them. */
+  public static UserTable follow(UserTable table, int keyspace) {
+    boolean closes = table.hasEtcdAuth(keyspace);
+    UserTable next =
+        closes ? table.with(new RoleRow(PREFIX + keyspace + SUFFIX, List.of())) : table;
+    for (RoleRow role : table.roles()) {
+      int marked = markedKeyspace(role);
+      if (marked != 0 && !(closes && marked == keyspace)) {
+        next = next.without(role);
+      }
+    }
+    return next;
+  }
+
+  /** 0 if the role is no marker. */
+  private static int markedKeyspace(RoleRow role) {
+    String name = role.name();
+    try {
+      return name.startsWith(PREFIX) && name.endsWith(SUFFIX)
+          ? Integer.parseInt(name.substring(PREFIX.length(), name.length() - SUFFIX.length()))
+          : 0;
+    } catch (IllegalArgumentException noNumber) {
+      return 0;
+    }
+  }
+
+  /** The stored name for a login: {@code root} is etcd's, unless the table has that very name. */
+  public String storedName(UserTable table, String name) {
+    return table.userNamed(name) != null ? name : EtcdNames.stored(keyspace, name);
+  }
+
+  /** What a client that is no server may do. */
+  Permissions permissionsOf(UserTable table, UserRow user) {
+    if (user.id() == Principal.DEFAULT_USER) {
+      return table.permissionsOf(user).has(Permission.MONITOR) ? MONITOR : Permissions.NONE;
+    }
+    List<String> roles = new ArrayList<>(user.roles());
+    if (roles.contains(EtcdNames.root(keyspace))) {
+      roles.addAll(Objects.requireNonNull(table.user(Principal.DEFAULT_USER)).roles());
+    }
+    return table.permissionsOf(user.withRoles(roles));
+  }
+}

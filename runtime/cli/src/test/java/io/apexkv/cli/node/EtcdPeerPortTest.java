@@ -1,0 +1,90 @@
+package io.apexkv.cli.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.node.Deployment.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The plain peer port of {@code as-etcd}, before and after {@code auth enable}. */
+@Tag("full")
+@Tag("long")
+@Timeout(600)
+class EtcdPeerPortTest {
+  private static final String[] GET = {"cli", "--keyspace=etcd", "-c", "GET secret"};
+
+  @TempDir Path root;
+
+  @Test
+  void anUpgradedClusterClosesItsPortWithOneCommandAndKeepsItsMembers() throws Exception {
+    try (EtcdDeployment cluster = new EtcdDeployment(root)) {
+      cluster.isOld = true;
+      cluster.renew(1);
+      Instance first = cluster.members.getFirst();
+      cluster.start(first);
+      cluster.put(first, "secret", "swordfish");
+      cluster.call(first, "auth/user/add", "{'name':'root','password':'pw'}");
+      cluster.call(first, "auth/user/grant", "{'user':'root','role':'root'}");
+      cluster.call(first, "auth/enable", "{}");
+      Deployment.stop(cluster.members);
+      cluster.isOld = false;
+      cluster.start(first);
+      cluster.logIn("root", "pw");
+      cluster.apex(GET).printed("swordfish");
+      Deployment.await(() -> cluster.apex("status").says("run 'etcdctl auth enable' again"));
+
+      Deployment.await(
+          () -> { // the level rises in the background
+            cluster.call(first, "auth/enable", "{}");
+            return cluster.apex(GET).says("may not read");
+          });
+      Deployment.await(() -> cluster.apex("status").says("can pose as a member"));
+      String file = root.resolve("backup").toString();
+      cluster.apex("backup", file).ended(64);
+      cluster.apex("keyspace", "drop", "etcd", "--yes").ended(64);
+      cluster.apex("user", "add", "eve", "--role=admin").ended(64);
+      String login = "--token-file=" + Files.writeString(root.resolve("token"), cluster.token);
+      cluster.apex("backup", file, login).ended(0);
+      cluster.apex("user", "revoke", "default", "admin", login).said("must keep its permissions");
+
+      Instance second = cluster.newInstance();
+      cluster.members.add(second);
+      cluster.founders.add(second); // so it starts as "new", and was not added
+      String refusal = assertThrows(IOException.class, () -> cluster.start(second)).toString();
+      assertTrue(refusal.replaceAll("\\s+", " ").contains("etcdctl member add"), refusal);
+      cluster.founders.remove(second);
+      cluster.admit(second);
+      cluster.start(second);
+
+      Deployment.stop(cluster.members);
+      second.address = Deployment.freeAddress();
+      cluster.startAll(cluster.members);
+      for (Instance member : List.of(first, second)) {
+        assertEquals(Map.of("secret", "swordfish"), cluster.read(member, Set.of()));
+      }
+      cluster.apex(GET).said("may not read");
+      cluster.call(second, "auth/disable", "{}");
+      Deployment.await(() -> cluster.apex(GET).says("swordfish"));
+    }
+  }
+
+  @Test
+  void aLostMemberGetsEtcdsAdvice() {
+    assertEquals(
+        "If it is lost, stop this member, run 'etcdctl member remove' and 'etcdctl member add', and"
+            + " start it with an empty directory and --initial-cluster-state existing. Or wait.",
+        NodeCommand.withEtcdAdvice(
+            "If it is lost, run 'apex server replace 2 --servers 10.0.0.1:2380'; then this node"
+                + " joins under a new id. Or wait."));
+  }
+}

@@ -1,0 +1,179 @@
+package io.apexkv.cli.users;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.HistoryKeyspace;
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.users.ClosedPort;
+import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.Permission;
+import io.apexkv.kernel.users.Permissions;
+import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.server.access.Audit;
+import io.apexkv.server.access.AuditEvent;
+import io.apexkv.server.access.AuthContext;
+import io.apexkv.server.access.AuthState;
+import io.apexkv.server.access.LoginFailure;
+import io.apexkv.server.access.RemoteCaller;
+import io.apexkv.server.access.Secrets;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.RunningNode;
+import io.apexkv.server.tls.ServerTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node's port that etcd's authentication has closed. */
+@Timeout(300)
+class ClosedPortTest {
+  private static final String ROOT_TOKEN = Secrets.newToken();
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** As etcd's user root, and 'auth enable' below level 4. */
+  private static UserTable withAuth(UserTable table, int keyspace) {
+    String root = "etcd" + keyspace + ".root";
+    return table
+        .with(new RoleRow(root, List.of(new Grant(Permission.WRITE, keyspace, ""))))
+        .with(new RoleRow("etcd" + keyspace + "-auth-enabled", List.of()))
+        .with(
+            table
+                .newUser(root)
+                .withRoles(List.of(root))
+                .withSecrets(
+                    List.of(Secrets.ofPassword("pw" + keyspace, 1), Secrets.ofToken(ROOT_TOKEN))));
+  }
+
+  @Test
+  void thePortFollowsOneKeyspaceAndNobodyGainsAPermission() {
+    UserTable enabled = withAuth(withAuth(UserTable.OPEN, 7), 8);
+    assertTrue(enabled.permissionsOf(Principal.UNKNOWN).isUnlimited());
+    assertFalse(logIn(enabled, "127.0.0.1", "etcd7.root", "pw7").isUnlimited());
+
+    UserTable closed = ClosedPort.follow(ClosedPort.follow(enabled, 7), 8);
+    assertEquals(closed, ClosedPort.follow(enabled, 8));
+    assertFalse(closed.permissionsOf(Principal.UNKNOWN).has(Permission.READ));
+    assertTrue(closed.permissionsOf(Principal.MEMBER).isUnlimited());
+    assertTrue(logIn(closed, "127.0.0.1", "root", "pw8").isUnlimited());
+    assertFalse(logIn(closed, "127.0.0.1", "etcd7.root", "pw7").isUnlimited());
+    assertEquals(enabled, ClosedPort.follow(closed, 9));
+
+    UserTable restricted = closed.with(closed.users().getFirst().withRoles(List.of()));
+    assertTrue(restricted.permissionsOf(Principal.UNKNOWN).isEmpty());
+    assertTrue(restricted.permissionsOf(Principal.MEMBER).isEmpty());
+    assertFalse(logIn(restricted, "127.0.0.1", "root", "pw8").has(Permission.MONITOR));
+  }
+
+  @Test
+  void onlyEtcdsUsersOfAClosedPortLogInWithoutTls() {
+    UserTable open = withAuth(UserTable.OPEN, 7);
+    open = open.with(open.newUser("anna").withSecrets(List.of(Secrets.ofPassword("own", 1))));
+    UserTable closed = ClosedPort.follow(open, 7);
+    String remote = "192.0.2.1";
+
+    assertTrue(logIn(closed, remote, "root", "pw7").isUnlimited());
+    assertEquals(LoginFailure.IN_PLAIN_TEXT, caller(closed, remote).logIn("anna", "own").finish());
+    assertEquals(
+        LoginFailure.IN_PLAIN_TEXT, caller(open, remote).logIn("etcd7.root", "pw7").finish());
+  }
+
+  private static Permissions logIn(UserTable table, String address, String name, String password) {
+    AuthContext caller = caller(table, address);
+    assertNull(caller.logIn(name, password).finish());
+    return table.permissionsOf(caller.principal(false));
+  }
+
+  private static AuthContext caller(UserTable table, String address) {
+    AuthState node = new AuthState(Audit.NONE);
+    node.update(table, true, KeyspaceTable.NONE);
+    return new AuthContext(
+        node,
+        ServerTls.NONE.connectionInfo(
+            RemoteCaller.at(InetAddress.ofLiteral(address)), AuditEvent.EntryPoint.CLIENT, null));
+  }
+
+  @Test
+  @Tag("full")
+  void anonymousClientsOnlyMonitorInEveryProtocol(@TempDir Path directory) throws Exception {
+    NodeSettings settings = RunningNode.formatted(directory, 1, RunningNode.members(1), 1);
+    String address = settings.localAddress();
+    NodeDialer member = NodeDialer.of(settings.tls());
+    NodeConnector.configure(_ -> member);
+    try (RunningNode _ = RunningNode.start(settings);
+        ApexClient own = member.client(address).timeout(TIMEOUT).build();
+        NodeConnection early = member.connection(address, TIMEOUT);
+        NodeConnection stranger = NodeDialer.PLAIN.connection(address, TIMEOUT)) {
+      own.put("out:a", "MARKED");
+      while (!new AdminClient(member, address, TIMEOUT).info().contains("apexkv_cluster_level:4")) {
+        Thread.sleep(50);
+      }
+      own.history("etcd").create();
+      own.history("etcd").put("secret", "MARKED");
+      early.users();
+      stranger.users();
+      new UserClient(List.of(address)).change(table -> ClosedPort.follow(withAuth(table, 1), 1));
+
+      assertThrows(IOException.class, stranger::users);
+      early.users();
+      assertTrue(own.history("etcd").get("secret").isPresent());
+      assertFalse(new AdminClient(member, address, TIMEOUT).checkpoint(Instant.EPOCH).isEmpty());
+      assertHistoryIsRefused(address);
+
+      List<String> wrong = new ArrayList<>();
+      for (RightsTableTest.Row row : RightsTableTest.rows()) {
+        if (!row.protocol().equals("http")) {
+          String command = row.command().replaceAll("\\bK\\b", "out:a");
+          command = command.replace("TOKEN", ROOT_TOKEN);
+          String answer = new Ask(settings.port(), 0, "").by(row.protocol(), command);
+          boolean isRefused = RightsTableTest.REFUSAL.matcher(answer).find();
+          if (answer.contains("MARKED") || isRefused == row.need().isMetBy("monitor", false)) {
+            wrong.add(row + " gets " + answer);
+          }
+        }
+      }
+      assertEquals(List.of(), wrong);
+    } finally {
+      NodeConnector.configure(_ -> NodeDialer.PLAIN);
+    }
+  }
+
+  private static void assertHistoryIsRefused(String address) {
+    try (ApexClient client = ApexClient.builder(address).timeout(TIMEOUT).build()) {
+      HistoryKeyspace keys = client.history("etcd");
+      assertEquals(2, keys.status().revision());
+      for (Executable request :
+          List.<Executable>of(
+              () -> keys.get("secret"),
+              () -> keys.put("secret", "changed"),
+              () -> keys.delete("secret"),
+              () -> keys.compact(2),
+              () -> keys.grant(TIMEOUT),
+              keys::leases,
+              keys::drop,
+              () -> client.history("other").create())) {
+        String error = assertThrows(ApexException.class, request).toString();
+        assertTrue(error.contains("not allowed"), error);
+      }
+    }
+  }
+}
