@@ -25,7 +25,7 @@ VARIABLES
   txn,     \* "none", "open", "committed" or "aborted"
   truth,   \* the abstract store
   seen,    \* its states since the read began
-  set,     \* by partition and node; mine: its first page is the coordinator's
+  set,     \* by partition and node; mine: its last page is the coordinator's
   result,  \* by partition
   valid,   \* the partitions that this round has validated
   writes, elections
@@ -88,9 +88,9 @@ Elect(p) ==
      /\ \E s \in {afterEntries, afterSnapshot} : set' = [set EXCEPT ![p][n] = s]
      /\ UNCHANGED <<intent, txn, truth, seen, result, valid, writes>>
 
-\* A first page. Its answer may be lost, or its step may be a late one of an earlier round.
+\* A page, despite an intent. Its answer may be lost, or its step may be a late one.
 Collect(p, n, arrives) ==
-  /\ IF n = leader[p] THEN p \notin intent ELSE p = 1 /\ elections > 0
+  /\ n = leader[p] \/ (p = 1 /\ elections > 0)
   /\ arrives \/ p = 1
   /\ set' = [set EXCEPT ![p] = [m \in Nodes |->
        IF m = n THEN [open |-> TRUE, changed |-> FALSE, mine |-> arrives]

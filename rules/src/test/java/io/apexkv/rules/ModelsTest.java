@@ -39,6 +39,7 @@ class ModelsTest {
   private static final Model RANGE_REPAIR = new Model("RangeRepair", "1", 1);
   private static final Model TWO_PHASE_COMMIT = new Model("TwoPhaseCommit", "1", 1);
   private static final Model READS = new Model("CrossPartitionRead", "1", 1);
+  private static final Model EXPIRY = new Model("ExpiringRead", "1", 1);
   private static final Model HOLDS = new Model("ReadHolds", "1", 1);
 
   @TempDir private Path folder;
@@ -162,6 +163,17 @@ class ModelsTest {
   void theBugsOfReadsThatNeedSeveralWritesAreFound(String name) throws Exception {
     check(
         READS, VIOLATED, "OneInstant is violated", bug(name), "MaxWrites = 4", "MaxElections = 0");
+  }
+
+  @Test
+  void aWideReadShowsExpiriesBetweenTheSameWrites() throws Exception {
+    check(EXPIRY, 0, "No error has been found", bug("none"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NoLastRound", "KeepsFirstExpiries"})
+  void eachBugOfExpiringReadsIsFound(String name) throws Exception {
+    check(EXPIRY, VIOLATED, "BetweenTheSameWrites is violated", bug(name));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
 
@@ -42,7 +43,8 @@ public final class AnswerOrder {
       keep(connection, to, bytes);
       return;
     }
-    if (clock.nowNanos() - to.startedNanos >= Timing.LATE_ANSWER_NANOS) {
+    if (clock.nowNanos() - to.startedNanos >= Timing.LATE_ANSWER_NANOS
+        && to.command != ClientCommand.LONG_READ) {
       close(connection.id);
       return;
     }

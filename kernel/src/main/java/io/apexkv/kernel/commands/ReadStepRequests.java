@@ -63,7 +63,7 @@ public final class ReadStepRequests implements CommandHandler {
     }
     if (set != null) {
       sets.refresh(set, step.hold());
-      if (!answers.refuses(request, problem(group, step, set))) {
+      if (!answers.refuses(request, problem(group, set))) {
         group.reads().addStep(request, step, set, frame, payload);
       }
     }
@@ -91,10 +91,7 @@ public final class ReadStepRequests implements CommandHandler {
     return set;
   }
 
-  private static @Nullable String problem(GroupService group, ReadStep step, ReadSet set) {
-    if (step.next() < 0 || step.next() > set.clauses.count()) {
-      return MALFORMED;
-    }
+  private static @Nullable String problem(GroupService group, ReadSet set) {
     return group.locks().isEmpty() ? null : group.locks().errorIfBlocked(ReadPage.keysOf(set));
   }
 }

@@ -83,7 +83,7 @@ public final class GroupReads implements Applier.Reads {
 
   /** Registers a step of a cross-partition read. Its VALIDATE confirms leadership for all steps. */
   public void addStep(Request request, ReadStep step, ReadSet set, ByteBuffer frame, int payload) {
-    boolean isValidating = step.code() == ReadStep.VALIDATE;
+    boolean isValidating = step.code() != ReadStep.COLLECT;
     long tickIndex = ticks.indexForStep(request, applier.applied(), set, isValidating);
     if (tickIndex == ExpiryTicks.REFUSED) {
       answers.error(request, NO_TICK);

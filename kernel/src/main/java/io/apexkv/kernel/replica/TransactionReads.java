@@ -38,6 +38,9 @@ final class TransactionReads {
   /** A lookup in memory takes about as long as to apply an entry of this size. */
   private static final int KEY_WORK_BYTES = 256;
 
+  /** A page from a slow disk ends early, so that its read shows progress and keeps its holds. */
+  private static final int PAGES_PER_TIMEOUT = 16;
+
   private record Read(
       int slot,
       Engine engine,
@@ -115,23 +118,21 @@ final class TransactionReads {
       return fail(slot, "BUSY: the leader has dropped the read's keys; read again");
     }
     TxnRecords records = Objects.requireNonNull(state.txnRecords());
-    if (records.hasIntents() && records.intentOn(ReadPage.keysOf(set)) != null) {
+    if (step.failsOnIntent(set.clauses.count())
+        && records.hasIntents()
+        && records.intentOn(ReadPage.keysOf(set)) != null) {
       return fail(slot, ErrorCause.TXN_CONFLICT.message());
     }
     long logTimeMillis = state.sessions().logTimeMillis();
-    int next = set.isValid(step.since(), logTimeMillis) ? step.next() : 0;
-    if (next == set.clauses.count()) {
-      if (step.code() == ReadStep.VALIDATE && step.hold() == ReadStep.Hold.NONE) {
-        sets.close(step.id());
-      }
-      return answer(slot, ByteBuffer.allocate(1).put((byte) ReadStep.CONTINUED));
+    int status = set.begin(step, logTimeMillis);
+    if (status != ReadStep.UNCHANGED) {
+      return beginPage(slot, state.engine(), new ReadPage(set, status), logTimeMillis);
     }
-    int status = ReadStep.CONTINUED;
-    if (next == 0) {
-      status = set.expiryMillis() <= logTimeMillis ? ReadStep.EXPIRED : ReadStep.RESTARTED;
-      set.restart(step.round());
+    if (step.closes(set.clauses.count())) {
+      sets.close(step.id());
     }
-    return beginPage(slot, state.engine(), new ReadPage(set, next, status), logTimeMillis);
+    ByteBuffer empty = ByteBuffer.allocate(ReadStep.PAGE_HEAD_BYTES);
+    return answer(slot, empty.put((byte) status).putShort((short) 0));
   }
 
   private int beginPage(int slot, Engine engine, ReadPage page, long logTimeMillis) {
@@ -167,9 +168,13 @@ final class TransactionReads {
     while (leftBytes > 0 && !starting.isEmpty() && pool.admitsLookup()) {
       Read read = starting.removeFirst();
       leftBytes -= read.snapshot.resume();
+      if (read.page != null && ageNanos(read) >= timeoutNanos / PAGES_PER_TIMEOUT) {
+        read.snapshot.stop();
+      }
       if (!read.snapshot.hasKeysLeft()) {
         leftBytes -= finish(read);
-      } else if (isOverdue(read)) {
+      } else if (reads.request(read.slot).command == ClientCommand.READ_TXN
+          && ageNanos(read) >= timeoutNanos) {
         read.snapshot.close();
         fail(read.slot, "TOO_LARGE: the disk is too slow to read so many keys in time; split them");
       } else {
@@ -177,16 +182,6 @@ final class TransactionReads {
       }
     }
     return leftBytes <= 0;
-  }
-
-  /** A step must fail before its coordinator times out, which cannot tell why the step is late. */
-  private boolean isOverdue(Read read) {
-    if (read.page != null) {
-      return read.page.set.clauses.count() > Clauses.MOST
-          && read.page.set.diskNanos + ageNanos(read) >= timeoutNanos / 3 * 2;
-    }
-    return reads.request(read.slot).command == ClientCommand.READ_TXN
-        && ageNanos(read) >= timeoutNanos;
   }
 
   private long ageNanos(Read read) {
@@ -201,14 +196,19 @@ final class TransactionReads {
       return 0;
     }
     if (read.page != null) {
-      read.page.set.diskNanos += ageNanos(read);
       clock.requestFlush(); // the coordinator may be this node
+      if (read.page.isSuperseded()) {
+        read.snapshot.close();
+        return fail(read.slot, "BUSY: a later step of the read has begun");
+      }
     }
     int bytes =
         switch (state) {
           case DONE, TOO_LARGE -> answer(read.slot, evaluate(read));
           case OUT_OF_MEMORY ->
-              fail(read.slot, "BUSY: too many transactions wait for the disk; read again");
+              read.page != null
+                  ? answer(read.slot, evaluate(read))
+                  : fail(read.slot, "BUSY: too many transactions wait for the disk; read again");
           default -> {
             damaged.failed(read.slot);
             yield 0;

@@ -151,6 +151,11 @@ public final class MultiGet implements Engine.ReadCallback {
     return (long) keys * Engine.LOOKUP_WORK_BYTES + heapBytes - heapBefore;
   }
 
+  /** Starts no further lookup. */
+  public void stop() {
+    nextClause = items.length;
+  }
+
   /** Starts the lookup of a key, unless its item is known or in memory. */
   void fetch(int clause) {
     if (has(clause) || (tables == null && !mayWait(engine, clauses, clause))) {

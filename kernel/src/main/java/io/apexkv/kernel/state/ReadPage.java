@@ -11,30 +11,34 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ReadStep;
 import java.nio.ByteBuffer;
+import java.util.List;
 
-/** Evaluates the next clauses of a {@link ReadSet}, as the answer to a {@link ReadStep}. */
+/** Evaluates stale clauses of a {@link ReadSet}, as the answer to a {@link ReadStep}. */
 public final class ReadPage {
-  public final ReadSet set;
+  private final ReadSet set;
+  private final int round;
   private final int status;
+
+  /** The positions of its clauses in the set. */
+  private final List<Integer> positions;
+
   private final Clauses clauses;
 
   /**
-   * @param first a clause of the set
-   * @param status see {@link ReadStep}
+   * @param status see {@link ReadSet#begin}
    */
-  public ReadPage(ReadSet set, int first, int status) {
+  public ReadPage(ReadSet set, int status) {
     this.set = set;
-    this.status = status;
-    Clauses all = set.clauses;
-    int count = Math.min(all.count() - first, set.pageClauses);
-    clauses = count == all.count() ? all : slice(all, first, count);
+    round = set.round();
+    positions = set.takeStale();
+    this.status = set.hasStale() ? ReadStep.PARTIAL : status;
+    boolean isWhole = positions.size() == set.clauses.count() && positions.getFirst() == 0;
+    clauses = isWhole ? set.clauses : parse(set.clauses.copy(positions), positions.size());
   }
 
-  private static Clauses slice(Clauses all, int first, int count) {
-    int start = all.keyOffset(first) - Integer.BYTES;
-    int bytes = all.valueOffset(first + count - 1) + all.valueLength(first + count - 1) - start;
+  private static Clauses parse(ByteBuffer text, int count) {
     Clauses part = new Clauses(count);
-    String problem = part.parse(all.buffer().slice(start, bytes), 0, bytes, Integer.MAX_VALUE);
+    String problem = part.parse(text, 0, text.capacity(), Integer.MAX_VALUE);
     Check.that(problem == null, "a part of a read is well formed");
     return part;
   }
@@ -48,6 +52,11 @@ public final class ReadPage {
   /** The clauses that the page may cover. */
   public Clauses clauses() {
     return clauses;
+  }
+
+  /** Whether a later step of the read has begun. */
+  public boolean isSuperseded() {
+    return set.round() != round;
   }
 
   /**
@@ -68,12 +77,23 @@ public final class ReadPage {
         break;
       }
       if (stored != null) {
-        set.saw(stored.expiresAtMillis(), stateMillis);
+        set.saw(positions.get(done), stored.expiresAtMillis(), stateMillis);
       }
     }
-    if (snapshot != null || done == set.pageClauses) {
-      set.pageClauses = Math.max(1, done == clauses.count() ? 2 * done : done);
+    set.putBack(positions.subList(done, positions.size()));
+    if (done == set.pageClauses) {
+      set.pageClauses = 2 * done;
+    } else if (snapshot != null && done < positions.size()) {
+      set.pageClauses = Math.max(1, done);
     }
-    return draft.results().put(0, (byte) status);
+    return encode(done, draft.results().slice(1, draft.resultsLength() - 1));
+  }
+
+  private ByteBuffer encode(int count, ByteBuffer results) {
+    ByteBuffer page =
+        ByteBuffer.allocate(ReadStep.PAGE_HEAD_BYTES + count * Short.BYTES + results.remaining());
+    page.put((byte) (count < positions.size() ? ReadStep.PARTIAL : status)).putShort((short) count);
+    positions.subList(0, count).forEach(position -> page.putShort(position.shortValue()));
+    return page.put(results);
   }
 }

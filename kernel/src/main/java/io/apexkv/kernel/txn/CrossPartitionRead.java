@@ -5,6 +5,7 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.txn.StepCalls.Reply;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.ReadStep;
@@ -22,7 +23,7 @@ import java.nio.ByteBuffer;
 final class CrossPartitionRead {
   private static final long MIN_BACKOFF_NANOS = 1_000_000;
   private static final long MAX_BACKOFF_NANOS = 20_000_000;
-  private static final int MAX_EXPIRED_ROUNDS = 12;
+  private static final int MAX_EXPIRED_ROUNDS = 4;
   private static final String TIMED_OUT =
       "BUSY: the read did not finish, because a partition has no stable leader or its keys kept"
           + " changing; try again";
@@ -37,28 +38,34 @@ final class CrossPartitionRead {
   private final ReadCoordinator coordinator;
   private final StepCalls calls;
   private final KernelClock clock;
-  private final long deadlineNanos;
+  private final long timeoutNanos;
+  private long deadlineNanos;
   private long retryNanos = Long.MAX_VALUE;
   private String timeoutError = TIMED_OUT;
+  private int mostCollected;
   private int expiredRounds;
+  private boolean ignoresExpiry;
   private boolean holdsKeys;
   private boolean waitsForMemory;
   private boolean hasEnded;
 
   // The current round.
   private int round;
+  private int code;
   private int unanswered;
   private int validParts;
-  private boolean isValidating;
+  private int expiredParts;
   private boolean backsOff;
   private boolean lacksLeader;
-  private boolean hasExpiredKey;
 
-  CrossPartitionRead(ReadCoordinator coordinator, long id, ReadPlan plan, long deadlineNanos) {
+  CrossPartitionRead(
+      ReadCoordinator coordinator, long id, ReadPlan plan, Request asked, long timeoutNanos) {
     this.coordinator = coordinator;
     this.id = id;
     this.plan = plan;
-    this.deadlineNanos = deadlineNanos;
+    this.timeoutNanos = timeoutNanos;
+    asked.copyTo(request);
+    deadlineNanos = request.startedNanos + timeoutNanos;
     calls = coordinator.calls;
     clock = coordinator.clock;
   }
@@ -84,8 +91,10 @@ final class CrossPartitionRead {
     validParts = 0;
     backsOff = false;
     lacksLeader = false;
-    hasExpiredKey = false;
-    isValidating = plan.isComplete();
+    expiredParts = 0;
+    boolean isValidating = plan.isComplete();
+    int validation = ignoresExpiry ? ReadStep.VALIDATE_WRITES : ReadStep.VALIDATE;
+    code = isValidating ? validation : ReadStep.COLLECT;
     Hold hold = holdsKeys ? Hold.FIRM : Hold.NONE;
     for (ReadPart part : plan.parts) {
       boolean needsRefresh = clock.nowNanos() - part.sentNanos >= coordinator.refreshNanos;
@@ -112,8 +121,7 @@ final class CrossPartitionRead {
     part.sentNanos = clock.nowNanos();
     part.isOpen = true;
     unanswered++;
-    ByteBuffer frame = part.frame(isValidating ? ReadStep.VALIDATE : ReadStep.COLLECT, round);
-    calls.send(frame, reply -> answered(part, reply));
+    calls.send(part.frame(code, round), reply -> answered(part, reply));
   }
 
   private void answered(ReadPart part, Reply reply) {
@@ -148,13 +156,16 @@ final class CrossPartitionRead {
   }
 
   private void take(ReadPart part, ByteBuffer page) {
-    hasExpiredKey |= page.get(0) == ReadStep.EXPIRED;
+    int status = page.get(0);
     int before = part.resultBytes();
-    if (part.add(page, round)) {
+    if (part.add(page, code, round) && plan.collected() == plan.clauses()) {
       holdsKeys = true;
-    } else if (isValidating) {
-      validParts++;
-      part.isOpen = part.hold != Hold.NONE;
+    }
+    validParts += code != ReadStep.COLLECT && status == ReadStep.UNCHANGED ? 1 : 0;
+    expiredParts += code == ReadStep.VALIDATE && status == ReadStep.EXPIRED ? 1 : 0;
+    if (status == ReadStep.PARTIAL) {
+      backsOff |= page.capacity() == ReadStep.PAGE_HEAD_BYTES; // the leader lacks memory
+      extendDeadline();
     }
     coordinator.count(this, part.resultBytes() - before);
     if (resultBytes > ReadStep.MAX_VALUE_BYTES + (long) plan.clauses() * ResultCodes.ITEM_BYTES) {
@@ -163,6 +174,14 @@ final class CrossPartitionRead {
       waitsForMemory = true;
       timeoutError = ReadCoordinator.OVERLOADED;
       plan.parts.forEach(this::clear);
+    }
+  }
+
+  /** Like the GETs that it replaces, a long read times out only if it makes no progress. */
+  private void extendDeadline() {
+    if (request.command == ClientCommand.LONG_READ && plan.collected() > mostCollected) {
+      mostCollected = plan.collected();
+      deadlineNanos = clock.nowNanos() + timeoutNanos;
     }
   }
 
@@ -178,11 +197,10 @@ final class CrossPartitionRead {
         clear(part);
       }
     }
-    expiredRounds += hasExpiredKey ? 1 : 0;
+    expiredRounds += expiredParts > 0 ? 1 : 0;
+    ignoresExpiry = isStarvedByExpiry();
     if (lacksLeader) {
       startOver();
-    } else if (hasExpiredKey && isStarvedByExpiry()) {
-      fail("TOO_LARGE: the keys expire too often to read so many at one instant; split them");
     } else if (backsOff) {
       backOff();
     } else {
@@ -190,11 +208,14 @@ final class CrossPartitionRead {
     }
   }
 
-  /** No hold stops expiry. But a read outlasts a short burst, or the expiry of a few keys. */
+  /**
+   * No hold stops expiry, so a wide read may never find a round without one. It then keeps the
+   * expiries of a round without writes, and the next round confirms that there still was no write.
+   */
   private boolean isStarvedByExpiry() {
     return plan.clauses() > Clauses.MOST
         && expiredRounds >= MAX_EXPIRED_ROUNDS
-        && clock.nowNanos() - request.startedNanos >= (deadlineNanos - request.startedNanos) / 8;
+        && validParts + expiredParts == plan.parts.size();
   }
 
   /** A read that cannot finish soon must not delay the requests of healthy partitions. */

@@ -94,14 +94,14 @@ public final class ReadCoordinator {
       return;
     }
     long id = Streams.draw(seed, PURPOSE_ID, life.bootId(), config.node(), ++begun);
-    long deadlineNanos = request.startedNanos + HeldRequests.timeoutNanos(group, request);
+    long timeoutNanos = HeldRequests.timeoutNanos(group, request);
     CrossPartitionRead read =
-        new CrossPartitionRead(this, id, new ReadPlan(clauses, placement, id), deadlineNanos);
-    request.copyTo(read.request);
+        new CrossPartitionRead(
+            this, id, new ReadPlan(clauses, placement, id), request, timeoutNanos);
     admission.admit(read.request);
     reads.put(id, read);
     planBytes += planBytes(read);
-    wakeAt(deadlineNanos);
+    wakeAt(request.startedNanos + timeoutNanos);
     read.beginRound();
   }
 

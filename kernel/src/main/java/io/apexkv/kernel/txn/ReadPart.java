@@ -1,11 +1,12 @@
 package io.apexkv.kernel.txn;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ReadStep;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Objects;
 
 /** One partition's clauses of a {@link CrossPartitionRead}, and the results collected so far. */
 final class ReadPart {
@@ -23,50 +24,72 @@ final class ReadPart {
 
   private final long id;
   private final ByteBuffer text;
-  private final int clauses;
-  private final List<ByteBuffer> results = new ArrayList<>();
-  private int since;
+
+  /** By clause; null until a page has had it. */
+  private final byte[] @Nullable [] results;
+
+  private int collected;
   private int resultBytes;
+
+  // The last page.
+  private int since;
+  private int status = ReadStep.PARTIAL;
 
   ReadPart(long group, long id, ByteBuffer text, int clauses) {
     this.group = group;
     this.id = id;
     this.text = text;
-    this.clauses = clauses;
+    results = new byte[clauses][];
   }
 
   ByteBuffer frame(int code, int round) {
-    return new ReadStep(code, id, round, since, results.size(), hold).frame(group, text);
+    return step(code, round).frame(group, text);
   }
 
-  /** Takes the page of a round; returns whether it has replaced earlier results. */
-  boolean add(ByteBuffer page, int round) {
-    boolean replaces = false;
-    if (page.get(0) != ReadStep.CONTINUED) {
-      replaces = !results.isEmpty();
-      clear();
-      since = round;
+  private ReadStep step(int code, int round) {
+    return new ReadStep(code, id, round, since, hold);
+  }
+
+  /** Takes the answer to a step; returns whether it has replaced earlier results. */
+  boolean add(ByteBuffer page, int code, int round) {
+    status = page.get(0);
+    since = round;
+    isOpen = status != ReadStep.UNCHANGED || !step(code, round).closes(results.length);
+    int count = page.getShort(1);
+    int before = collected;
+    int at = ReadStep.PAGE_HEAD_BYTES + count * Short.BYTES;
+    for (int i = 0; i < count; i++) {
+      int clause = page.getShort(ReadStep.PAGE_HEAD_BYTES + i * Short.BYTES);
+      byte[] old = results[clause];
+      byte[] result = new byte[ResultCodes.bytesAt(page, at)];
+      page.get(at, result);
+      results[clause] = result;
+      collected += old == null ? 1 : 0;
+      resultBytes += result.length - (old == null ? 0 : old.length);
+      at += result.length;
     }
-    for (int at = 1; at < page.capacity(); at += results.getLast().capacity()) {
-      results.add(page.slice(at, ResultCodes.bytesAt(page, at)));
-    }
-    resultBytes += page.capacity() - 1;
-    Check.that(results.size() <= clauses, "a clause has one result", results.size());
-    return replaces;
+    Check.that(status == ReadStep.PARTIAL || collected == results.length, "no page is missing");
+    return collected - before < count;
   }
 
   void clear() {
-    results.clear();
-    since = 0;
+    Arrays.fill(results, null);
+    collected = 0;
     resultBytes = 0;
+    since = 0;
+    status = ReadStep.PARTIAL;
   }
 
   boolean isComplete() {
-    return !isLocked && results.size() == clauses;
+    return !isLocked && status != ReadStep.PARTIAL;
   }
 
-  ByteBuffer result(int clause) {
-    return results.get(clause);
+  byte[] result(int clause) {
+    return Objects.requireNonNull(results[clause]);
+  }
+
+  int collected() {
+    return collected;
   }
 
   int resultBytes() {

@@ -14,7 +14,7 @@ final class ReadPlan {
   final List<ReadPart> parts = new ArrayList<>();
 
   private record Place(ReadPart part, int position, int section) {
-    ByteBuffer result() {
+    byte[] result() {
       return part.result(position);
     }
   }
@@ -34,7 +34,7 @@ final class ReadPlan {
     }
     byGroup.forEach(
         (group, chosen) -> {
-          parts.add(new ReadPart(group, id + group, TxnPlan.copy(clauses, chosen), chosen.size()));
+          parts.add(new ReadPart(group, id + group, clauses.copy(chosen), chosen.size()));
           for (int i = 0; i < chosen.size(); i++) {
             places[chosen.get(i)] = new Place(parts.getLast(), i, clauses.section(chosen.get(i)));
           }
@@ -43,6 +43,11 @@ final class ReadPlan {
 
   int clauses() {
     return places.length;
+  }
+
+  /** How many clauses have a result, which may be outdated. */
+  int collected() {
+    return parts.stream().mapToInt(ReadPart::collected).sum();
   }
 
   boolean isComplete() {
@@ -59,10 +64,10 @@ final class ReadPlan {
     int status = ResultCodes.THEN_RAN;
     int bytes = 1;
     for (Place place : places) {
-      if (place.section == Clauses.IF && place.result().get(0) != ResultCodes.DONE) {
+      if (place.section == Clauses.IF && place.result()[0] != ResultCodes.DONE) {
         status = ResultCodes.ELSE_RAN;
       }
-      bytes += place.section == ResultCodes.branchOf(status) ? place.result().capacity() : 0;
+      bytes += place.section == ResultCodes.branchOf(status) ? place.result().length : 0;
     }
     ByteBuffer all = ByteBuffer.allocate(bytes).put((byte) status);
     for (Place place : places) {

@@ -54,7 +54,7 @@ final class TxnPlan {
     for (int owner = 0; owner < groups.length; owner++) {
       Map.Entry<Long, List<Integer>> part = byGroup.pollFirstEntry();
       groups[owner] = part.getKey();
-      parts[owner] = copy(clauses, part.getValue());
+      parts[owner] = clauses.copy(part.getValue());
       for (int clause : part.getValue()) {
         owners[clause] = (byte) owner;
       }
@@ -68,25 +68,6 @@ final class TxnPlan {
       }
     }
     coordinatorResultBytes = 1 + Math.max(bytes[Clauses.THEN], bytes[Clauses.ELSE]);
-  }
-
-  static ByteBuffer copy(Clauses clauses, List<Integer> chosen) {
-    int bytes = 0;
-    for (int clause : chosen) {
-      bytes += bytesOf(clauses, clause);
-    }
-    ByteBuffer part = ByteBuffer.allocate(bytes);
-    for (int clause : chosen) {
-      part.put(
-          clauses
-              .buffer()
-              .slice(clauses.keyOffset(clause) - Integer.BYTES, bytesOf(clauses, clause)));
-    }
-    return part;
-  }
-
-  private static int bytesOf(Clauses clauses, int clause) {
-    return Clauses.FIXED_BYTES + clauses.keyLength(clause) + clauses.valueLength(clause);
   }
 
   /** The decision if the coordinator, whose vote is missing, has no objection. */

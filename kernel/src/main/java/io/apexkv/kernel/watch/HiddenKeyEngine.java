@@ -52,7 +52,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
       int valueOffset,
       int valueLength,
       long index) {
-    readSets.changed(hash);
+    readSets.changed(hash, /* isRemoved= */ false);
     if (!HiddenKeys.isHidden(key, keyOffset, keyLength)) {
       unmark(key, keyOffset, keyLength);
       long before = sizeIfCounting();
@@ -68,7 +68,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
   /** An expired key is already absent, so removing it keeps its mark. */
   @Override
   public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
-    readSets.changed(hash);
+    readSets.changed(hash, /* isRemoved= */ true);
     if (HiddenKeys.isHidden(key, keyOffset, keyLength)) {
       boolean wasPresent = engine.delete(hash, key, keyOffset, keyLength);
       hiddenKeys -= wasPresent ? 1 : 0;
@@ -87,7 +87,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
 
   @Override
   public void store(long hash, ByteBuffer buffer, int item) {
-    readSets.changed(hash);
+    readSets.changed(hash, /* isRemoved= */ false);
     int key = item + Items.HEADER_BYTES;
     int keyLength = Items.keyLength(buffer, item);
     if (HiddenKeys.isHidden(buffer, key, keyLength)) {
@@ -106,7 +106,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
 
   @Override
   public void overwrite(long hash, ByteBuffer buffer, int item) {
-    readSets.changed(hash);
+    readSets.changed(hash, /* isRemoved= */ false);
     super.overwrite(hash, buffer, item);
   }
 

@@ -5,21 +5,25 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ReadStep;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
 
 /**
- * The keys that one cross-partition read has in one group, at that group's leader, and whether they
- * have changed since the read's first page. Versions cannot tell that: a key may appear and
+ * The clauses that one cross-partition read has in one group, at that group's leader, and which of
+ * their results the coordinator must fetch. Versions cannot tell that: a key may appear and
  * disappear, EXPIRE keeps the version, and expiry needs no write.
  */
 public final class ReadSet {
+  /** In place of an expiry time: the key had expired when it was read. */
+  private static final long EXPIRED = -1;
+
   /** They fill their buffer. */
   public final Clauses clauses;
 
-  /** How many clauses the next page may cover. It shrinks if their values do not fit. */
+  /** How many clauses the next page may cover. It shrinks if they are too large or too slow. */
   public int pageClauses;
-
-  /** The duration of all finished steps that have read from disk. */
-  public long diskNanos;
 
   final long id;
   final long group;
@@ -27,15 +31,23 @@ public final class ReadSet {
   ReadStep.Hold hold = ReadStep.Hold.NONE;
   long heldSinceNanos;
   long lastStepNanos;
-  boolean isChanged;
 
   private final GroupHistory history;
   private final long epoch;
   private final boolean readsTtl;
-  private int firstRound;
-  private long expiryMillis = Items.NEVER;
-  private boolean isRenewed;
-  private boolean hasExpiredKey;
+
+  /** By clause: a lower bound on the expiry time of the item that was read. */
+  private final long[] expiryMillis;
+
+  /** The clauses that must be read, because they are new, written or expired. */
+  private final BitSet stale = new BitSet();
+
+  private final BitSet renewed = new BitSet();
+
+  private int round;
+
+  /** Pages go round robin, so that hot keys do not keep the others from being read. */
+  private int nextClause;
 
   ReadSet(long id, Clauses clauses, Engine engine, GroupHistory history) {
     this.id = id;
@@ -45,10 +57,12 @@ public final class ReadSet {
     epoch = history.jumps();
     pageClauses = clauses.count();
     hashes = new long[clauses.count()];
+    expiryMillis = new long[clauses.count()];
+    Arrays.fill(expiryMillis, Items.NEVER);
     boolean hasTtlClause = false;
     for (int i = 0; i < hashes.length; i++) {
       hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
-      hasTtlClause |= clauses.kind(i) == ClauseKind.TTL && clauses.number(i) != ClauseKind.LENGTH;
+      hasTtlClause |= readsTtl(i);
     }
     readsTtl = hasTtlClause;
   }
@@ -58,45 +72,100 @@ public final class ReadSet {
     return history.jumps() != epoch;
   }
 
-  /** Forgets all changes. Call it when the snapshot of a first page is taken, before disk reads. */
-  public void restart(int round) {
-    firstRound = round;
-    isChanged = false;
-    isRenewed = false;
-    hasExpiredKey = false;
-    expiryMillis = Items.NEVER;
+  /** Begins a step; returns the status of its page, if that covers all stale clauses. */
+  public int begin(ReadStep step, long logTimeMillis) {
+    if (step.since() == 0 || step.since() != round) {
+      stale.set(0, hashes.length);
+      nextClause = 0;
+    }
+    round = step.round();
+    int status = stale.isEmpty() ? ReadStep.UNCHANGED : ReadStep.COMPLETE;
+    for (int i = 0; step.code() != ReadStep.VALIDATE_WRITES && i < hashes.length; i++) {
+      if (expiryMillis[i] != EXPIRED && expiryMillis[i] <= logTimeMillis) {
+        stale.set(i);
+        status = Math.max(status, ReadStep.EXPIRED);
+      }
+    }
+    return status;
+  }
+
+  /** The next page's clauses. Call it when their snapshot is taken, before disk reads. */
+  public List<Integer> takeStale() {
+    List<Integer> taken = new ArrayList<>();
+    while (taken.size() < pageClauses && hasStale()) {
+      int next = stale.nextSetBit(nextClause);
+      int clause = next >= 0 ? next : stale.nextSetBit(0);
+      taken.add(clause);
+      nextClause = clause + 1;
+      stale.clear(clause);
+      renewed.clear(clause);
+      expiryMillis[clause] = Items.NEVER;
+    }
+    return taken;
+  }
+
+  public boolean hasStale() {
+    return !stale.isEmpty();
+  }
+
+  /** Takes back the clauses that did not fit into a page. */
+  public void putBack(List<Integer> left) {
+    left.forEach(stale::set);
+    nextClause = left.isEmpty() ? nextClause : left.getFirst();
   }
 
   /** Notes the expiry time of an item that a page has read at a log time. */
-  public void saw(long expiresAtMillis, long logTimeMillis) {
+  public void saw(int clause, long expiresAtMillis, long logTimeMillis) {
     if (expiresAtMillis > logTimeMillis) {
-      expiryMillis = Math.min(expiryMillis, expiresAtMillis);
+      expiryMillis[clause] = Math.min(expiryMillis[clause], expiresAtMillis);
+    } else if (renewed.get(clause)) {
+      stale.set(clause);
     } else {
-      hasExpiredKey = true;
+      expiryMillis[clause] = EXPIRED;
+    }
+  }
+
+  /** The round of the last step. The page of an earlier one is of no use. */
+  public int round() {
+    return round;
+  }
+
+  /** Removing a key that has expired is no write. */
+  void changed(long hash, boolean isRemoved) {
+    for (int i = 0; i < hashes.length; i++) {
+      if (hashes[i] == hash
+          && (!isRemoved || renewed.get(i) || expiryMillis[i] > history.logTimeMillis())) {
+        stale.set(i);
+      }
     }
   }
 
   /** No hold can delay the renewal of a lease, so it counts only if it may change a result. */
-  void renewed(long newExpiryMillis) {
-    isRenewed = true;
-    expiryMillis = Math.min(expiryMillis, newExpiryMillis);
-  }
-
-  /** Whether the pages since a round still show the state at this log time. */
-  public boolean isValid(int since, long logTimeMillis) {
-    return since != 0
-        && since == firstRound
-        && !isChanged
-        && !(isRenewed && (readsTtl || hasExpiredKey))
-        && logTimeMillis < expiryMillis;
+  void renewed(long hash, long newExpiryMillis) {
+    for (int i = 0; i < hashes.length; i++) {
+      if (hashes[i] == hash && (readsTtl(i) || expiryMillis[i] == EXPIRED)) {
+        stale.set(i);
+      } else if (hashes[i] == hash) {
+        renewed.set(i);
+        expiryMillis[i] = Math.min(expiryMillis[i], newExpiryMillis);
+      }
+    }
   }
 
   /** The earliest expiry time of the keys that were present. */
   public long expiryMillis() {
-    return expiryMillis;
+    long first = Items.NEVER;
+    for (long millis : expiryMillis) {
+      first = millis == EXPIRED ? first : Math.min(first, millis);
+    }
+    return first;
   }
 
   public boolean readsTtl() {
     return readsTtl;
+  }
+
+  private boolean readsTtl(int clause) {
+    return clauses.kind(clause) == ClauseKind.TTL && clauses.number(clause) != ClauseKind.LENGTH;
   }
 }

@@ -114,17 +114,17 @@ public final class ReadSets {
     }
   }
 
-  void changed(long hash) {
+  void changed(long hash, boolean isRemoved) {
     List<ReadSet> readers = byHash.isEmpty() ? null : byHash.get(hash);
     for (int i = 0; readers != null && i < readers.size(); i++) {
-      readers.get(i).isChanged = true;
+      readers.get(i).changed(hash, isRemoved);
     }
   }
 
   void renewed(long hash, long expiryMillis) {
     List<ReadSet> readers = byHash.isEmpty() ? null : byHash.get(hash);
     for (int i = 0; readers != null && i < readers.size(); i++) {
-      readers.get(i).renewed(expiryMillis);
+      readers.get(i).renewed(hash, expiryMillis);
     }
   }
 

@@ -3,6 +3,7 @@ package io.apexkv.kernel.wire;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -306,5 +307,22 @@ public final class Clauses {
 
   private int afterKey(int clause) {
     return keyOffset(clause) + keyLength(clause);
+  }
+
+  /** Copies some clauses into a buffer that they fill. */
+  public ByteBuffer copy(List<Integer> chosen) {
+    int bytes = 0;
+    for (int clause : chosen) {
+      bytes += bytesOf(clause);
+    }
+    ByteBuffer part = ByteBuffer.allocate(bytes);
+    for (int clause : chosen) {
+      part.put(buffer().slice(keyOffset(clause) - Integer.BYTES, bytesOf(clause)));
+    }
+    return part;
+  }
+
+  private int bytesOf(int clause) {
+    return FIXED_BYTES + keyLength(clause) + valueLength(clause);
   }
 }

@@ -8,35 +8,46 @@ import java.util.List;
  * entry. Its body is
  *
  * <pre>
- *   round u32 · since u32 · next u32 · hold u8 · clauses, only if since is 0
+ *   round u32 · since u32 · hold u8 · clauses, only if since is 0
  * </pre>
  *
- * <p>The answer is a page in RESULTS: a status such as {@link #CONTINUED}, and one result for each
- * clause. A comparison has DONE or NOT_FOUND. A leader without the read set answers NOT_FOUND.
+ * <p>A leader without the read set answers NOT_FOUND. Otherwise it answers RESULTS, with a page of
+ * the results that the coordinator lacks. A comparison has DONE or NOT_FOUND.
+ *
+ * <pre>
+ *   status u8 · count u16 · count times: clause u16 · count results
+ * </pre>
  *
  * @param id identifies the read set
  * @param round counts the read's rounds, from 1
- * @param since the round of the coordinator's first page; 0 if it has none
- * @param next the first clause whose result the coordinator lacks
+ * @param since the round of the coordinator's last page; 0 if it has none
  */
-public record ReadStep(int code, long id, int round, int since, int next, Hold hold) {
+public record ReadStep(int code, long id, int round, int since, Hold hold) {
   /** Opens or updates a read set, and reads a page. Leadership is not confirmed. */
   public static final int COLLECT = 16;
 
-  /** Like COLLECT, after ReadIndex. It closes a read set that is unchanged and has no hold. */
+  /** Like COLLECT, after ReadIndex. */
   public static final int VALIDATE = 17;
 
   /** Closes a read set. */
   public static final int CLOSE = 18;
 
-  /** Status of a page: it begins at the first clause, and replaces all earlier pages. */
-  public static final int RESTARTED = 0;
+  /** Like VALIDATE, but ignores the keys that have expired since the last page. */
+  public static final int VALIDATE_WRITES = 19;
 
-  /** Status of a page: the earlier pages are still valid. */
-  public static final int CONTINUED = 1;
+  /** Status of a page: it is empty, because all earlier results still hold. */
+  public static final int UNCHANGED = 0;
 
-  /** Status of a page: like RESTARTED, and a key of the earlier pages has expired. */
-  public static final int EXPIRED = 2;
+  /** Status of a page: like COMPLETE, and no key was written since the last page. */
+  public static final int EXPIRED = 1;
+
+  /** Status of a page: with it, the coordinator has all results. */
+  public static final int COMPLETE = 2;
+
+  /** Status of a page: further results are missing or outdated. */
+  public static final int PARTIAL = 3;
+
+  public static final int PAGE_HEAD_BYTES = 1 + Short.BYTES;
 
   /** The most clauses of a read. */
   public static final int MAX_CLAUSES = 1 << 14;
@@ -44,7 +55,7 @@ public record ReadStep(int code, long id, int round, int since, int next, Hold h
   /** The limit on a read's results, without {@link ResultCodes#ITEM_BYTES} for each clause. */
   public static final int MAX_VALUE_BYTES = 16 << 20;
 
-  private static final int HEAD_BYTES = 3 * Integer.BYTES + 1;
+  private static final int HEAD_BYTES = 2 * Integer.BYTES + 1;
 
   /** Where the clauses begin in a frame's payload. */
   public static final int CLAUSES = Long.BYTES + TxnStep.BODY + HEAD_BYTES;
@@ -63,7 +74,7 @@ public record ReadStep(int code, long id, int round, int since, int next, Hold h
   public static boolean isAt(ByteBuffer buffer, int payload, int length) {
     int code = length < CLAUSES ? 0 : TxnStep.step(buffer, payload + Long.BYTES);
     return code >= COLLECT
-        && code <= CLOSE
+        && code <= VALIDATE_WRITES
         && Byte.toUnsignedInt(buffer.get(payload + CLAUSES - 1)) < HOLDS.size();
   }
 
@@ -74,15 +85,24 @@ public record ReadStep(int code, long id, int round, int since, int next, Hold h
         TxnStep.id(buffer, payload + Long.BYTES),
         head.getInt(),
         head.getInt(),
-        head.getInt(),
         HOLDS.get(head.get()));
+  }
+
+  /** Whether UNCHANGED also closes the read set. A wide one costs too much to read again. */
+  public boolean closes(int clauses) {
+    return code == VALIDATE && hold == Hold.NONE && clauses <= Clauses.MOST;
+  }
+
+  /** A wide read ignores intents until it has all results, so that its holds are short. */
+  public boolean failsOnIntent(int clauses) {
+    return code != COLLECT || hold != Hold.NONE || clauses <= Clauses.MOST;
   }
 
   /** A request frame. The clauses fill their buffer. */
   public ByteBuffer frame(long group, ByteBuffer clauses) {
     int bytes = since == 0 && code != CLOSE ? clauses.capacity() : 0;
     ByteBuffer body = ByteBuffer.allocate(HEAD_BYTES + bytes);
-    body.putInt(round).putInt(since).putInt(next).put((byte) HOLDS.indexOf(hold));
+    body.putInt(round).putInt(since).put((byte) HOLDS.indexOf(hold));
     return TxnStep.frame(code, group, group, id, body.put(HEAD_BYTES, clauses, 0, bytes));
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -273,44 +275,80 @@ final class CrossPartitionReadTest {
     }
   }
 
-  /** Starts a read at node 1, with one clause about $1 and the others about $2k1, $2k2, ... */
-  private MiniClient sendWide(String clause, int clauses) {
+  /** Starts a read at node 1 of $1t, $2t, and of $1k1, $2k1, $1k2, ... */
+  private MiniClient sendWide(int pairs) {
     Payload read = new Payload();
-    MiniTransaction.append(read, keys(clause + " $1"));
-    for (int i = 1; i < clauses; i++) {
-      MiniTransaction.append(read, keys(clause + " $2k" + i));
+    for (int i = 0; i <= pairs; i++) {
+      MiniTransaction.append(read, keys(i == 0 ? "GET $1t" : "GET $1k" + i));
+      MiniTransaction.append(read, keys(i == 0 ? "GET $2t" : "GET $2k" + i));
     }
     MiniClient reader = operator.client(1);
-    reader.send(ClientCommand.READ_TXN, read);
+    reader.send(ClientCommand.LONG_READ, read);
     return reader;
   }
 
-  /** After TOO_LARGE, Redis reads key by key. Neither 64 keys nor a short burst cause that. */
-  @ParameterizedTest
-  @CsvSource({"65, 8, TOO_LARGE: the keys expire", "64, 8, THEN absent", "65, 1, THEN absent"})
-  void aWideReadGivesUpIfAKeyExpiresInEveryRound(int clauses, int gapMillis, String answer) {
-    cluster.delayMillis = gapMillis / 2;
-    List<String> puts = new ArrayList<>();
-    for (int i = 1; i <= 64; i++) {
-      puts.add("PUT $2k" + i + " v #" + gapMillis * i);
+  /** Increments $1t and $2t together until the read ends, and checks that it shows both or none. */
+  private ByteBuffer raceWriter(MiniClient reader, int maxMillis, IntConsumer eachMillisecond) {
+    String increment = "INCR $1t #1; INCR $2t #1";
+    MiniClient writer = send(3, increment);
+    for (int millis = 0; !reader.hasAnswer(); millis++) {
+      assertTrue(millis < maxMillis, "the read ends");
+      eachMillisecond.accept(millis);
+      cluster.step();
+      if (writer.hasAnswer()) {
+        MiniTransaction.answer(writer);
+        MiniTransaction.send(writer, keys(increment));
+      }
     }
-    assertBegins("THEN", run(String.join("; ", puts)));
-    assertBegins(answer, MiniTransaction.answer(sendWide("GET", clauses)));
+    ByteBuffer results = fetch(reader).position(1);
+    assertEquals(nextValue(results), nextValue(results));
+    return results;
+  }
+
+  private static String nextValue(ByteBuffer results) {
+    assertEquals(ResultCodes.ITEM, results.get(results.position()));
+    return MiniClient.string(results.position(results.position() + ResultCodes.NUMBER_BYTES));
   }
 
   @Test
-  void aWideReadReportsASlowDiskBeforeItTimesOut() {
+  void aWideReadEndsAlthoughKeysExpireInEveryRound() {
+    run("PUT $1t 0; PUT $2t 0");
+    for (int first = 1; first < 128; first += 32) {
+      List<String> puts = new ArrayList<>();
+      for (int i = first; i < first + 32; i++) {
+        puts.add("PUT $1k" + i + " v #" + 8 * i + "; PUT $2k" + i + " v #" + 8 * i);
+      }
+      assertBegins("THEN", run(String.join("; ", puts)));
+    }
+    cluster.delayMillis = 10;
+    ByteBuffer results = raceWriter(sendWide(128), 700, _ -> {});
+    assertEquals(ResultCodes.NOT_FOUND, results.get(results.position()));
+    assertEquals('v', results.get(results.limit() - 1));
+  }
+
+  @Test
+  void aWideReadOutlastsASlowDiskAndItsWriters() {
     restartWithTables(Knobs.DEFAULT.with(Knob.MULTI_GET_LOOKUPS, 1));
-    for (int i = 1; i < 100; i++) {
-      run("PUT $2k" + i + " " + "x".repeat(2000));
+    String value = "x".repeat(2000);
+    for (int i = 1; i <= 100; i++) {
+      run("PUT $1k" + i + " v");
+      run("PUT $2k" + i + " " + value);
     }
-    MiniClient reader = sendWide("PRESENT", 100);
-    for (int millis = 0; millis < 5000 && !reader.hasAnswer(); millis++) {
-      cluster.server(2).tableReadsHeld = millis % 200 != 0;
-      cluster.step();
-    }
+    run("PUT $1t 0; PUT $2t 0");
+    int[] tookMillis = {0};
+    ByteBuffer results =
+        raceWriter(
+            sendWide(100),
+            30_000,
+            millis -> {
+              cluster.server(2).tableReadsHeld = millis % 150 != 0;
+              tookMillis[0] = millis;
+            });
     cluster.server(2).tableReadsHeld = false;
-    assertBegins("TOO_LARGE: the disk is too slow", MiniTransaction.answer(reader));
+    assertTrue(tookMillis[0] > Timing.LATE_ANSWER_NANOS / 1_000_000);
+    for (int i = 1; i <= 100; i++) {
+      assertEquals(List.of("v", value), List.of(nextValue(results), nextValue(results)));
+    }
   }
 
   @Test

@@ -16,8 +16,11 @@ import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ReadStep;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReadSetsTest implements GroupHistory.Clock {
   private final GroupHistory history =
@@ -28,6 +31,7 @@ final class ReadSetsTest implements GroupHistory.Clock {
           this);
   private final ReadSets sets = new ReadSets(Timing.DEFAULT, new KernelClock.Setter().clock());
   private final ReadSet set = open();
+  private long logTimeMillis = 10;
 
   @Override
   public long applied() {
@@ -36,7 +40,7 @@ final class ReadSetsTest implements GroupHistory.Clock {
 
   @Override
   public long logTimeMillis() {
-    return 0;
+    return logTimeMillis;
   }
 
   private ReadSet open() {
@@ -48,13 +52,43 @@ final class ReadSetsTest implements GroupHistory.Clock {
     return Objects.requireNonNull(sets.open(7, clauses, engine, history));
   }
 
+  /** The status of a step that follows the last page. */
+  private int step(int code) {
+    return set.begin(
+        new ReadStep(code, 7, set.round() + 1, set.round(), ReadStep.Hold.NONE), logTimeMillis);
+  }
+
+  private void collect(long expiresAtMillis) {
+    assertEquals(ReadStep.COMPLETE, step(ReadStep.COLLECT));
+    assertEquals(List.of(0), set.takeStale());
+    set.saw(0, expiresAtMillis, logTimeMillis);
+    assertEquals(ReadStep.UNCHANGED, step(ReadStep.VALIDATE));
+  }
+
   @Test
-  void aSetValidatesOnlyThePagesSinceItsLastRestart() {
-    set.restart(1);
-    sets.changed(set.hashes[0]);
-    set.restart(2);
-    assertFalse(set.isValid(1, 0));
-    assertTrue(set.isValid(2, 0));
+  void aLostPageIsReadAgain() {
+    collect(20);
+    ReadStep afterFirstPage = new ReadStep(ReadStep.VALIDATE, 7, 3, 1, ReadStep.Hold.NONE);
+    assertEquals(ReadStep.COMPLETE, set.begin(afterFirstPage, logTimeMillis));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "19, true, false, true",
+    "20, true, false, false",
+    "20, false, false, true",
+    "20, true, true, true"
+  })
+  void onlyTheRemovalOfAnExpiredKeyIsNoWrite(
+      long atMillis, boolean isRemoved, boolean wasRenewed, boolean isWrite) {
+    collect(20);
+    if (wasRenewed) {
+      sets.renewed(set.hashes[0], 100);
+    }
+    logTimeMillis = atMillis;
+    sets.changed(set.hashes[0], isRemoved);
+    assertEquals(isWrite ? ReadStep.COMPLETE : ReadStep.UNCHANGED, step(ReadStep.VALIDATE_WRITES));
+    assertEquals(isWrite ? ReadStep.COMPLETE : ReadStep.EXPIRED, step(ReadStep.VALIDATE));
   }
 
   @Test
@@ -68,12 +102,11 @@ final class ReadSetsTest implements GroupHistory.Clock {
 
   @Test
   void aKeyExpiresBeforeATickRemovesIt() {
-    set.restart(1);
-    set.saw(20, 10);
-    assertTrue(set.isValid(1, 19));
-    assertFalse(set.isValid(1, 20));
+    collect(20);
+    logTimeMillis = 19;
+    assertEquals(ReadStep.UNCHANGED, step(ReadStep.VALIDATE));
     sets.renewed(set.hashes[0], 15);
-    assertFalse(set.isValid(1, 15));
+    assertEquals(ReadStep.EXPIRED, step(ReadStep.VALIDATE));
   }
 
   @Test
@@ -85,10 +118,8 @@ final class ReadSetsTest implements GroupHistory.Clock {
 
   @Test
   void aRenewalMayReviveAnExpiredKey() {
-    set.restart(1);
-    set.saw(5, 10);
-    assertTrue(set.isValid(1, 10));
+    collect(5);
     sets.renewed(set.hashes[0], 100);
-    assertFalse(set.isValid(1, 10));
+    assertEquals(ReadStep.COMPLETE, step(ReadStep.VALIDATE));
   }
 }

@@ -53,7 +53,7 @@ final class ProtocolSteps {
       case TxnStep.PREPARE -> FaultTrigger.TXN_PREPARE;
       case TxnStep.COMMIT -> FaultTrigger.TXN_COMMIT;
       case ReadStep.COLLECT -> FaultTrigger.READ_COLLECT;
-      case ReadStep.VALIDATE -> FaultTrigger.READ_VALIDATE;
+      case ReadStep.VALIDATE, ReadStep.VALIDATE_WRITES -> FaultTrigger.READ_VALIDATE;
       case ReadStep.CLOSE -> FaultTrigger.NONE;
       default -> FaultTrigger.TXN_CLEANUP;
     };

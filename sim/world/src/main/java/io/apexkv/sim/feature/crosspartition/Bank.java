@@ -14,6 +14,7 @@ import io.apexkv.sim.oracle.Oracle;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -27,6 +28,8 @@ final class Bank extends Oracle {
   static final String NAME = "bank-total";
 
   static final int ACCOUNTS = 10;
+
+  private static final int EXPIRING_KEYS = 60;
 
   private final RunContext context;
   private final List<String> accounts;
@@ -54,6 +57,27 @@ final class Bank extends Oracle {
       reads.get(accounts.get((first + i) % ACCOUNTS));
     }
     return reads;
+  }
+
+  /** Writes keys beside the accounts, which expire one after another. */
+  Transaction writeExpiring(long gapMillis) {
+    Transaction puts = new Transaction();
+    for (int i = 0; i < EXPIRING_KEYS; i++) {
+      puts.put(expiringKey(i), "", Duration.ofMillis((i + 1) * gapMillis));
+    }
+    return puts;
+  }
+
+  Transaction readExpiring() {
+    Transaction reads = new Transaction();
+    for (int i = 0; i < EXPIRING_KEYS; i++) {
+      reads.get(expiringKey(i));
+    }
+    return reads;
+  }
+
+  private String expiringKey(int i) {
+    return accounts.get(i % ACCOUNTS) + "/" + i;
   }
 
   /** Checks the outcome of an {@link #audit}. */

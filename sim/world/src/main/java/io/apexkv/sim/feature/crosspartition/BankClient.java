@@ -17,6 +17,7 @@ import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.world.AdministratorLink;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 
 /**
  * Transfers money and audits the {@link Bank}, without sessions. One stream of transfers goes to
@@ -29,6 +30,8 @@ final class BankClient extends SimClient {
 
   /** A burst lasts this long before its fault, and as long after it. */
   private static final long BURST_NANOS = 15_000_000;
+
+  private static final int WIDE_AUDIT_ODDS = 16;
 
   private final Bank bank;
   private final Prng prng;
@@ -103,10 +106,21 @@ final class BankClient extends SimClient {
 
   /** Any node coordinates a LONG_READ, as for its Redis clients. */
   private void auditAnywhere() {
+    if (prng.below(WIDE_AUDIT_ODDS) == 0) {
+      send(bank.writeExpiring(1L << prng.below(4)), _ -> longRead(bank.readExpiring()));
+    } else {
+      longRead(new Transaction());
+    }
+  }
+
+  /** Further keys make the audit wider than a transaction may be. */
+  private void longRead(Transaction further) {
+    var clauses = new ArrayList<>(bank.audit(account()).clauses());
+    clauses.addAll(further.clauses());
     link.askOnce(
         1 + (int) prng.below(world.size()),
         ClientCommand.LONG_READ,
-        ByteBuffer.wrap(RawFrames.clauses(bank.audit(account()).clauses()).array()),
+        ByteBuffer.wrap(RawFrames.clauses(clauses).array()),
         answer -> {
           if (answer != null && ClientFrame.command(answer, 0) == ClientAnswer.RESULTS_PIECE) {
             bank.checkPiece(answer.duplicate().position(ClientFrame.HEADER_BYTES));
