@@ -61,13 +61,4 @@ with_archive() {
 }
 
 # A real cluster is killed and paused while clients write.
-# Where nodes start slowly, a short run may have no majority for most of its time, and proves too little.
-# Such a run is repeated, and one of six must pass.
-# A verdict names the floors last, so any other problem fails at once.
-short_chaos() {
-  for _ in 1 2 3 4 5; do
-    if ./apex chaos --seconds 20 | tee "$place/chaos"; then return 0; fi
-    grep -Eq '^verdict: failed: [0-9,]+ operations were acknowledged, the floor' "$place/chaos"
-  done
-  ./apex chaos --seconds 20
-}
+short_chaos() { ./apex chaos --seconds 20; }

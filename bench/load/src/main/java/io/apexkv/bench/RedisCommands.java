@@ -8,7 +8,6 @@ import io.apexkv.bench.load.Wire;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.ByteChannel;
 import java.util.List;
 
 /**
@@ -60,14 +59,6 @@ final class RedisCommands implements Target, Wire {
   @Override
   public int answerBytes() {
     return reply.limit() + MAX_ERROR_BYTES;
-  }
-
-  @Override
-  public void open(ByteChannel channel) {}
-
-  @Override
-  public boolean mayAsk() {
-    return true;
   }
 
   @Override

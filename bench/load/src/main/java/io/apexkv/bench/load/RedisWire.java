@@ -78,14 +78,6 @@ public final class RedisWire implements Wire {
   }
 
   @Override
-  public void open(ByteChannel channel) {}
-
-  @Override
-  public boolean mayAsk() {
-    return true;
-  }
-
-  @Override
   public void put(ByteBuffer out, int slot, long key) {
     out.put(SET).putLong(key).put(valueHead).putLong(key).put(filler).put(END);
     add(slot);

@@ -42,7 +42,7 @@ public interface Wire {
    * @param channel connected, and blocking
    * @throws IOException with what went wrong, as a sentence
    */
-  void open(ByteChannel channel) throws IOException;
+  default void open(ByteChannel channel) throws IOException {}
 
   /** Changes what a handshake of TLS offers. */
   default void offer(SSLParameters tls) {}
@@ -51,7 +51,9 @@ public interface Wire {
   default void logIn(ByteChannel channel, NodeDialer dialer) throws IOException {}
 
   /** Whether the protocol allows one more request now. */
-  boolean mayAsk();
+  default boolean mayAsk() {
+    return true;
+  }
 
   /** Appends a PUT of the key and of a value that begins with it. */
   void put(ByteBuffer out, int slot, long key);

@@ -16,21 +16,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * next one comes.
  *
  * <p>A fault waits until writes are acknowledged again after the one before, so that each failover
- * is measured alone. Then it waits a while for all nodes to be back. Other threads may read the
- * counts.
+ * is measured alone. Then it waits for all nodes to be back. Other threads may read the counts.
  */
 final class FaultInjector {
 
   private static final long POLL_MILLIS = 15;
 
-  /** How long after its time a fault waits for nodes that are not back yet. */
-  private static final long PATIENCE_MILLIS = 1_500;
-
-  /**
-   * It waits longer on a slow machine, as long as there is still a fault in this time on average: a
-   * half more than the floors ask for.
-   */
-  private static final long SLOWEST_PACE_MILLIS = 2_500;
+  private static final int MAX_SLOWDOWN = 3;
 
   private final TrialCluster cluster;
   private final ChaosRun run;
@@ -39,11 +31,8 @@ final class FaultInjector {
   private final AtomicInteger otherKills = new AtomicInteger();
   private final AtomicInteger pauses = new AtomicInteger();
 
-  /** Whether it waits for all nodes as long as it takes, and leaves out no fault for being late. */
+  /** Whether it leaves out no fault for being late. */
   private boolean isThorough;
-
-  /** Faults so far that floors count on. */
-  private int needed;
 
   /** When a leader was seen for the first time after the last fault; 0 until then. */
   private long ledSinceNanos;
@@ -70,6 +59,12 @@ final class FaultInjector {
     return pauses.get();
   }
 
+  /** Whether fewer faults were injected than the floors demand. */
+  private boolean lacksFaults() {
+    ChaosMinimum floors = ChaosMinimum.of(run.plan.seconds(), run.plan.keys());
+    return leaderKills() < floors.leaderKills() || pauses() < floors.pauses();
+  }
+
   /** Ends after the last fault, when it is over, or when a node has fallen by itself. */
   void inject(List<PlannedFault> schedule) throws IOException, InterruptedException {
     for (PlannedFault fault : schedule) {
@@ -79,7 +74,6 @@ final class FaultInjector {
       }
       boolean late = !isThorough && millis() > fault.atMillis() + Schedule.SLOT_MILLIS;
       if (!late || fault.kind().isNeeded()) {
-        needed += fault.kind().isNeeded() ? 1 : 0;
         carryOut(fault, ready);
       }
     }
@@ -90,10 +84,7 @@ final class FaultInjector {
       throws IOException, InterruptedException {
     while (!isOver()) {
       TrialSnapshot now = cluster.look();
-      // With two nodes of three away, nobody could write for as long as an absence lasts.
-      boolean patient =
-          isThorough || fault.kind() == ChaosFault.ABSENCE || millis() < patienceEndMillis(fault);
-      if (isServing(now) && millis() >= fault.atMillis() && (now.whole() || !patient)) {
+      if (isServing(now) && millis() >= fault.atMillis() && now.whole()) {
         return now;
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -119,10 +110,6 @@ final class FaultInjector {
       ledSinceNanos = System.nanoTime();
     }
     return now.leader() != 0 && ledSinceNanos != 0 && run.meter.lastWriteNanos() > ledSinceNanos;
-  }
-
-  private long patienceEndMillis(PlannedFault fault) {
-    return Math.max(fault.atMillis() + PATIENCE_MILLIS, (needed + 1) * SLOWEST_PACE_MILLIS);
   }
 
   private void carryOut(PlannedFault fault, TrialSnapshot now)
@@ -214,9 +201,16 @@ final class FaultInjector {
     TimeUnit.MILLISECONDS.sleep(millis);
   }
 
+  /** Where nodes restart slowly, the faults take longer than planned. */
+  boolean isTimeUp() {
+    boolean hasOvertime =
+        !isThorough && run.elapsedSeconds() < (long) MAX_SLOWDOWN * run.plan.seconds();
+    return run.isStopped() || (run.isTimeUp() && !(hasOvertime && lacksFaults()));
+  }
+
   /** Whether the time is up, or a node has exited by itself. */
   boolean isOver() throws IOException {
-    return run.isTimeUp() || cluster.fallen() != null;
+    return isTimeUp() || cluster.fallen() != null;
   }
 
   private long millis() {

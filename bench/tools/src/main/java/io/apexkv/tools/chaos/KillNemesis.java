@@ -29,7 +29,7 @@ final class KillNemesis implements Nemesis {
 
   @Override
   public List<ChaosClient> clients() {
-    return new ChaosClients(run.plan, run.plan.keyNames(), pool).all(run, run::isTimeUp);
+    return new ChaosClients(run.plan, run.plan.keyNames(), pool).all(run, faults::isTimeUp);
   }
 
   @Override
