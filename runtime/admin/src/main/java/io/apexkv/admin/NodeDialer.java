@@ -80,9 +80,11 @@ public final class NodeDialer {
 
   /** The dialer that a node uses to reach itself and other servers. */
   public static NodeDialer of(ServerTls node) {
-    return node.usesPeerCertificates()
-        ? withTls(node::diallingContext)
-        : node.outboundIdentity().map(NodeDialer::of).orElseGet(PLAIN::asMember);
+    NodeDialer dialer =
+        node.usesPeerCertificates()
+            ? withTls(node::diallingContext)
+            : node.outboundIdentity().map(NodeDialer::of).orElse(PLAIN);
+    return node.authenticatesPeers() ? dialer : dialer.asMember();
   }
 
   /**

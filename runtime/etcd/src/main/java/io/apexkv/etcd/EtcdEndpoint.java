@@ -13,10 +13,10 @@ import io.apexkv.kernel.base.Nullable;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -75,10 +75,9 @@ public final class EtcdEndpoint implements AutoCloseable {
     GatewayPort second = settings.gateway();
     if (second != null) {
       gateway =
-          listen(
-              new Listener("--gateway-port or --bind", second.address(), tls, true), second.urls());
+          listen(new Listener("--gateway-port or --bind", second.address(), tls), second.urls());
     }
-    ClientPort port = listen(new Listener("--port or --bind", settings.address(), tls, true), null);
+    ClientPort port = listen(new Listener("--port or --bind", settings.address(), tls), null);
 
     if (settings.services().urls().isEmpty()) {
       directory.join(
@@ -89,7 +88,10 @@ public final class EtcdEndpoint implements AutoCloseable {
 
   /** Listens inside a node, and answers only probes until {@link #serve}. */
   EtcdEndpoint(EtcdServices.Settings settings, List<Listener> listeners, BooleanSupplier isLive) {
-    this(settings, listeners.getFirst().tls(), isLive);
+    this(
+        settings,
+        listeners.stream().map(Listener::tls).filter(Objects::nonNull).findFirst().orElse(null),
+        isLive);
     listeners.forEach(each -> listen(each, null));
   }
 
@@ -127,7 +129,7 @@ public final class EtcdEndpoint implements AutoCloseable {
 
   private ClientPort listen(Listener listener, @Nullable List<String> gatewayUrls) {
     try {
-      Gateway json = new Gateway(() -> services, isLive, gatewayUrls, bodyBytes, listener.hasApi());
+      Gateway json = new Gateway(() -> services, isLive, gatewayUrls, bodyBytes, listener.policy());
       ports.add(new ClientPort(listener.address(), listener.tls(), json, threads));
       return ports.getLast();
     } catch (IOException refused) {
@@ -135,13 +137,15 @@ public final class EtcdEndpoint implements AutoCloseable {
     }
   }
 
-  private UserMistake bindFailure(InetSocketAddress address, String option, IOException refused) {
+  private UserMistake bindFailure(SocketAddress address, String option, IOException refused) {
     stopThreads();
     return new UserMistake(
         "can't listen on "
-            + NetUtil.toSocketAddressString(address)
+            + ClientPort.textOf(address)
             + ": "
-            + Objects.requireNonNullElse(refused.getCause(), refused).getMessage()
+            + Objects.requireNonNullElse(
+                Objects.requireNonNullElse(refused.getCause(), refused).getMessage(),
+                "the host is unknown")
             + ".",
         "Choose another " + option + ".");
   }

@@ -1,15 +1,21 @@
 package io.apexkv.etcd;
 
 import io.apexkv.admin.tls.EndpointTls;
+import io.apexkv.etcd.gateway.PortPolicy;
 import io.apexkv.kernel.base.Nullable;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 
 /**
- * A socket that an endpoint listens on.
+ * A TCP or Unix socket that an endpoint listens on.
  *
  * @param option what the user must change if it can't be bound
  * @param tls null for plain text
- * @param hasApi false for probes and metrics only
  */
 public record Listener(
-    String option, InetSocketAddress address, @Nullable EndpointTls tls, boolean hasApi) {}
+    String option, SocketAddress address, @Nullable EndpointTls tls, PortPolicy policy) {
+
+  /** A listener that serves everything. */
+  public Listener(String option, SocketAddress address, @Nullable EndpointTls tls) {
+    this(option, address, tls, PortPolicy.API);
+  }
+}

@@ -41,6 +41,7 @@ public final class NodeEndpoint {
       List<Listener> listeners,
       Duration progressInterval,
       Retention retention,
+      int maxRequestBytes,
       int maxTxnOps,
       boolean ownsCluster) {}
 
@@ -79,7 +80,8 @@ public final class NodeEndpoint {
               settings.retention,
               /* allowsStaleReads= */ true,
               settings.maxTxnOps,
-              AuthSettings.LIKE_ETCD);
+              AuthSettings.LIKE_ETCD,
+              settings.maxRequestBytes);
       listening = new EtcdEndpoint(services, settings.listeners, () -> isLive.getAsBoolean());
     }
   }
@@ -144,7 +146,7 @@ public final class NodeEndpoint {
       isServing = true;
       LOG.info("serves the keyspace '{}' to etcd's clients at {}", keyspace, endpoint.url());
 
-      if (settings.ownsCluster && node.tls().peers() != TlsMode.REQUIRE) {
+      if (settings.ownsCluster && !node.tls().authenticatesPeers()) {
         PeerPortMonitor peerPort = new PeerPortMonitor(link, logins);
         do {
           peerPort.check();

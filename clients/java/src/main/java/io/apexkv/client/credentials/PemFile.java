@@ -120,8 +120,9 @@ public final class PemFile {
           "which is encrypted", "Save it without a password: openssl pkey -in FILE -out NEW_FILE");
     }
     return switch (block.label()) {
-      case "PRIVATE KEY" -> decode(block);
-      case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> Pkcs8.wrap(decode(block), publicKey);
+      // Some tools write the label of another format, and Go accepts that.
+      case "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "ECDSA PRIVATE KEY" ->
+          Pkcs8.of(decode(block), publicKey);
       default ->
           throw invalid(
               "but its " + block.label() + " is not made for TLS",

@@ -21,9 +21,18 @@ final class Pkcs8 {
 
   private Pkcs8() {}
 
-  /** The public key supplies the algorithm and the curve. */
-  static byte[] wrap(byte[] privateKey, PublicKey publicKey) {
-    return der(SEQUENCE, VERSION_0, algorithmIdentifier(publicKey), der(OCTET_STRING, privateKey));
+  /** Converts a key in any of the three formats. The public key supplies algorithm and curve. */
+  static byte[] of(byte[] privateKey, PublicKey publicKey) {
+    return isPkcs8(privateKey)
+        ? privateKey
+        : der(SEQUENCE, VERSION_0, algorithmIdentifier(publicKey), der(OCTET_STRING, privateKey));
+  }
+
+  /** All three formats begin with a version. Only in PKCS #8 does a sequence follow it. */
+  private static boolean isPkcs8(byte[] key) {
+    int lengthBytes = key.length > 1 && key[1] < 0 ? key[1] & (LONG_FORM - 1) : 0;
+    int second = 2 + lengthBytes + VERSION_0.length;
+    return second < key.length && key[second] == SEQUENCE;
   }
 
   /** The first field of a SubjectPublicKeyInfo (RFC 5280, 4.1). */

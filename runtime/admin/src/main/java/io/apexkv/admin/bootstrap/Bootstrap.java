@@ -110,8 +110,7 @@ public final class Bootstrap {
       throws StartRefused, IOException, InterruptedException {
     try (FoundingFile file = FoundingFile.open(settings.dataDirectory())) {
       Founder self = resume(file);
-      try (FounderPort port =
-          new FounderPort(settings.bind(), settings.port(), settings.tls(), self)) {
+      try (FounderPort port = new FounderPort(settings, self)) {
         while (true) {
           boolean hasListened = skipsListening || port.hasListened();
           if (port.wasGreeted() && self.agreed() == null && !self.isMissed()) {

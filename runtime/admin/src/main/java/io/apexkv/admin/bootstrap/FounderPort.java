@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Hello;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.node.Node;
+import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -38,19 +41,21 @@ final class FounderPort implements AutoCloseable {
   /** A server dials a peer that refused it again within a second; a silent one takes longer. */
   private static final long LISTEN_NANOS = 3 * NetBounds.DEFAULT.dialMostNanos();
 
-  private final ServerSocketChannel listener;
+  private final List<ServerSocketChannel> listeners;
   private final ServerTls tls;
-  private final Thread thread;
+  private final List<Thread> threads = new ArrayList<>();
   private final long openedNanos;
   private volatile Founder told;
   private volatile boolean wasGreeted;
 
-  FounderPort(String bind, int port, ServerTls tls, Founder first) throws StartRefused {
-    this.tls = tls;
-    listener = Node.listen(bind, port);
+  FounderPort(NodeSettings settings, Founder first) throws StartRefused {
+    tls = settings.tls();
+    listeners = Node.listen(settings);
     openedNanos = System.nanoTime();
     told = first;
-    thread = Thread.ofPlatform().daemon().name("founder").start(this::serve);
+    for (ServerSocketChannel each : listeners) {
+      threads.add(Thread.ofPlatform().daemon().name("founder").start(() -> serve(each)));
+    }
   }
 
   /** Tells this from now on. It must be durable. */
@@ -68,7 +73,7 @@ final class FounderPort implements AutoCloseable {
     return wasGreeted;
   }
 
-  private void serve() {
+  private void serve(ServerSocketChannel listener) {
     while (listener.isOpen()) {
       try {
         Socket asker = listener.accept().socket();
@@ -137,9 +142,13 @@ final class FounderPort implements AutoCloseable {
   /** The port is free when this returns. */
   @Override
   public void close() throws IOException {
-    listener.close();
+    for (ServerSocketChannel listener : listeners) {
+      listener.close();
+    }
     try {
-      thread.join();
+      for (Thread thread : threads) {
+        thread.join();
+      }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

@@ -4,8 +4,10 @@ import io.apexkv.client.credentials.Reloading;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.server.tls.NodeCertificate;
 import io.apexkv.server.tls.ServerTls;
+import io.apexkv.server.tls.TlsIdentity;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -72,10 +74,15 @@ public final class CertificateReloader {
     }
   }
 
+  private static Instant notBefore(TlsIdentity identity) {
+    return identity.certificate().getNotBefore().toInstant();
+  }
+
   private void renew(Instant now) {
     try {
       NodeCertificate read = files.read();
-      Instant notBefore = read.identity().certificate().getNotBefore().toInstant();
+      Instant notBefore =
+          Collections.max(List.of(notBefore(read.identity()), notBefore(read.dialling())));
       if (now.isBefore(notBefore)) {
         retryAt = notBefore;
         LOG.warn("the node keeps its certificate until the new one is valid, at {}", notBefore);

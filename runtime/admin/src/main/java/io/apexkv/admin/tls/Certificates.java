@@ -88,6 +88,19 @@ public final class Certificates {
         });
   }
 
+  /** Creates a self-signed certificate for these hosts, which can issue no other. */
+  public static TlsIdentity selfSigned(List<String> hosts, Instant notAfter) {
+    KeyPair pair = newPair();
+    X500Name name = name("ApexKV member " + serial().toString(16).substring(0, 8));
+    return signed(
+        pair.getPrivate(),
+        pair.getPrivate(),
+        new X509v3CertificateBuilder(
+            name, serial(), notBefore(notAfter), Date.from(notAfter), name, info(pair)),
+        certificate ->
+            certificate.addExtension(Extension.subjectAlternativeName, false, names(hosts)));
+  }
+
   public static TlsIdentity ofClient(TlsIdentity ca, String name, Instant notAfter) {
     return issued(
         ca, name, notAfter, certificate -> use(certificate, KeyPurposeId.id_kp_clientAuth));

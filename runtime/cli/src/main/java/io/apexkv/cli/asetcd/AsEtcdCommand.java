@@ -1,5 +1,6 @@
 package io.apexkv.cli.asetcd;
 
+import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.cli.node.EndpointLauncher;
 import io.apexkv.cli.node.NodeCommand;
 import io.apexkv.console.command.ApexCommand;
@@ -54,18 +55,19 @@ public final class AsEtcdCommand extends ApexCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    NodeCommand.shortenDnsCache();
     EtcdConfig config = new EtcdConfig(new EtcdFlags(arguments, System.getenv()));
+    NodeEndpoint.Settings endpoint = config.endpoint();
+    ServerTls peerTls = config.peerTls();
     if (!config.flags().ignored().isEmpty()) {
       Paragraph.warn(
           spec.commandLine().getErr(),
           "ApexKV ignores " + String.join(", ", config.flags().ignored()) + ".");
     }
     List<String> node = new ArrayList<>(config.nodeArguments());
-    NodeCommand.shortenDnsCache();
-    NodeEndpoint.Settings endpoint = config.endpoint();
-    ServerTls peerTls = config.peerTls();
     MemberDataDirectory directory = new MemberDataDirectory(config);
     node.addAll(directory.prepare());
+    EndpointTls.ignoreServerNames();
     return NodeCommand.runAsEtcd(
         node,
         new NodeCommand.EtcdMember(
@@ -73,6 +75,7 @@ public final class AsEtcdCommand extends ApexCommand {
             new EndpointLauncher(endpoint).beforeServing(directory::saveFounders),
             config.givenAddress(),
             config.seeds(),
+            config.otherPeerListeners(),
             directory.admission()));
   }
 }

@@ -23,7 +23,21 @@ final class EtcdConfigFile {
 
   /** The sections, and the prefixes of their flags. */
   private static final Map<String, String> SECTIONS =
-      Map.of("client-transport-security", "", "peer-transport-security", "peer-");
+      Map.of(
+          "client-transport-security", "",
+          "peer-transport-security", "peer-",
+          "socket-options", "socket-",
+          "discovery-config", "discovery-");
+
+  /** The keys of sections whose flags have other names. */
+  private static final Map<String, String> FLAGS =
+      Map.of(
+          "allowed-cn", "client-cert-allowed-cn",
+          "allowed-hostname", "client-cert-allowed-hostname",
+          "crl-file", "client-crl-file",
+          "peer-allowed-cn", "peer-cert-allowed-cn",
+          "peer-allowed-hostname", "peer-cert-allowed-hostname",
+          "peer-peer-client-cert-auth", "peer-client-cert-auth");
 
   private EtcdConfigFile() {}
 
@@ -35,7 +49,10 @@ final class EtcdConfigFile {
               String name = String.valueOf(key);
               String prefix = SECTIONS.get(name);
               if (prefix != null && value instanceof Map<?, ?> section) {
-                section.forEach((inner, setting) -> flags.put(prefix + inner, text(setting)));
+                section.forEach(
+                    (inner, setting) ->
+                        flags.put(
+                            FLAGS.getOrDefault(prefix + inner, prefix + inner), text(setting)));
               } else if (name.endsWith("notify-interval") && value instanceof Number nanos) {
                 flags.put(name, TimeUnit.NANOSECONDS.toMillis(nanos.longValue()) + "ms");
               } else {

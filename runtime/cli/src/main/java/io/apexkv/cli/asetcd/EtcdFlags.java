@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * etcd's flags, from the command line and {@code ETCD_*} variables, or from its configuration file.
@@ -25,6 +27,10 @@ final class EtcdFlags {
           initial-cluster-state cert-file key-file trusted-ca-file client-cert-auth peer-cert-file
           peer-key-file peer-trusted-ca-file peer-client-cert-auth election-timeout log-level
           auto-compaction-mode auto-compaction-retention watch-progress-notify-interval max-txn-ops
+          cipher-suites tls-min-version tls-max-version client-crl-file peer-crl-file auto-tls
+          client-cert-allowed-cn client-cert-allowed-hostname peer-cert-allowed-cn peer-auto-tls
+          peer-cert-allowed-hostname peer-client-cert-file peer-client-key-file host-whitelist cors
+          self-signed-cert-validity enable-grpc-gateway max-concurrent-streams max-request-bytes
           peer-skip-client-san-verification
           """);
 
@@ -33,18 +39,21 @@ final class EtcdFlags {
       words(
           """
           initial-cluster-token wal-dir snapshot-count snapshot-catchup-entries heartbeat-interval
-          max-snapshots max-wals quota-backend-bytes backend-bbolt-freelist-type cors metrics
-          backend-batch-interval backend-batch-limit max-request-bytes max-learners
-          max-concurrent-streams grpc-keepalive-min-time grpc-keepalive-interval feature-gates
+          max-snapshots max-wals quota-backend-bytes backend-bbolt-freelist-type metrics
+          backend-batch-interval backend-batch-limit max-learners
+          grpc-keepalive-min-time grpc-keepalive-interval feature-gates
           grpc-keepalive-timeout raft-read-timeout raft-write-timeout v2-deprecation logger
           log-outputs log-output log-format log-package-levels log-rotation-config-json
           warning-unary-request-duration warning-apply-duration corrupt-check-time
           compact-hash-check-time compaction-batch-limit compaction-sleep-interval
-          bootstrap-defrag-threshold-megabytes downgrade-check-time self-signed-cert-validity
+          bootstrap-defrag-threshold-megabytes downgrade-check-time
           discovery-fallback proxy-failure-wait proxy-refresh-interval proxy-dial-timeout
           proxy-write-timeout proxy-read-timeout distributed-tracing-address
           distributed-tracing-service-name distributed-tracing-instance-id
-          distributed-tracing-sampling-rate
+          distributed-tracing-sampling-rate client-cert-file client-key-file enable-v2v3
+          wait-cluster-ready-timeout snapshot-catch-up-entries discovery-dial-timeout
+          discovery-request-timeout discovery-keepalive-time discovery-keepalive-timeout
+          discovery-cert discovery-key discovery-cacert discovery-user discovery-password
           """);
 
   /** The boolean flags. Those that no other list has are ignored. */
@@ -57,30 +66,34 @@ final class EtcdFlags {
           enable-log-rotation enable-distributed-tracing peer-skip-client-san-verification
           unsafe-no-fsync initial-corrupt-check compact-hash-check-enabled enable-lease-checkpoint
           enable-lease-checkpoint-persist txn-mode-write-with-shared-buffer
+          stop-grpc-service-on-defrag set-member-localaddr next-cluster-version-compatible
+          discovery-insecure-transport discovery-insecure-skip-tls-verify
           """);
 
   /** Refused, unless the value is empty or stands behind the name. */
   private static final Set<String> REFUSED =
       words(
           """
-          auto-tls=false peer-auto-tls=false client-cert-file= client-key-file= client-crl-file=
-          client-cert-allowed-hostname= peer-client-cert-file= peer-client-key-file= peer-crl-file=
-          peer-cert-allowed-cn= peer-cert-allowed-hostname= ca-file= peer-ca-file= cipher-suites=
-          tls-min-version=TLS1.2 tls-max-version=TLS1.3 host-whitelist=* auth-token=simple
-          auth-token-ttl= bcrypt-cost= enable-grpc-gateway=true force-new-cluster=false proxy=off
+          ca-file= peer-ca-file= auth-token=simple
+          auth-token-ttl= bcrypt-cost= force-new-cluster=false proxy=off
           discovery= discovery-srv= discovery-srv-name= discovery-proxy= discovery-token=
           discovery-endpoints=
           """);
 
+  private static final Pattern SECURITY_WORDS =
+      Pattern.compile("tls|cert|key|ca-?file|crl|auth|allow|cipher|secur|whitelist|bcrypt|cors");
+
   private final Map<String, String> values = new TreeMap<>();
   private final Set<String> ignored = new TreeSet<>();
+  private final boolean isFromFile;
 
   /** As in etcd, a configuration file replaces all flags and variables. */
   EtcdFlags(List<String> arguments, Map<String, String> environment) {
     environment.forEach(this::addVariable);
     addArguments(arguments.iterator());
     String file = get("config-file", "");
-    if (!file.isEmpty()) {
+    isFromFile = !file.isEmpty();
+    if (isFromFile) {
       values.clear();
       ignored.clear();
       EtcdConfigFile.read(Path.of(file))
@@ -98,6 +111,40 @@ final class EtcdFlags {
   /** Whether a flag has a value, or a switch is on. */
   boolean isSet(String name) {
     return !get(name, "false").equals("false");
+  }
+
+  /** The items of a list with commas. */
+  List<String> list(String name, String otherwise) {
+    return Stream.of(get(name, otherwise).split(",", -1))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
+  }
+
+  int number(String name, int otherwise) {
+    String text = get(name, Integer.toString(otherwise));
+    if (!text.matches("[1-9]\\d{0,17}")) {
+      throw new UserMistake(
+          "--" + name + " is '" + text + "', expected a positive number.",
+          "The default is " + otherwise + ".");
+    }
+    return (int) Math.min(Long.parseLong(text), Integer.MAX_VALUE);
+  }
+
+  /** Like {@link #number}, but 0 means the default. */
+  int limit(String name, int otherwise) {
+    return get(name, "0").equals("0") ? otherwise : number(name, otherwise);
+  }
+
+  boolean isFromFile() {
+    return isFromFile;
+  }
+
+  /** Notes that a supported flag has no effect, if it is set. */
+  void ignore(String name, String reason) {
+    if (isSet(name)) {
+      ignored.add("--" + name + " (" + reason + ")");
+    }
   }
 
   /** The flags and variables that have no effect. */
@@ -141,7 +188,8 @@ final class EtcdFlags {
   }
 
   private void check(String name, String value) {
-    if (!isKnown(name)) {
+    // etcd ignores unknown keys of its file. A misspelt security setting must not pass.
+    if (!isKnown(name) && SECURITY_WORDS.matcher(name).find()) {
       throw unknown(name);
     }
     if (isRefused(name) && !REFUSED.contains(name + "=" + value)) {

@@ -36,6 +36,7 @@ import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.tls.ServerTls;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
@@ -198,6 +199,7 @@ public final class NodeCommand extends ApexCommand {
    *
    * @param address the advertised peer address; empty if none was given
    * @param seeds the addresses of the initial cluster
+   * @param otherListeners the peer sockets besides --bind and --port
    * @param admission null unless an empty directory must join
    */
   public record EtcdMember(
@@ -205,6 +207,7 @@ public final class NodeCommand extends ApexCommand {
       EndpointLauncher endpoint,
       String address,
       List<String> seeds,
+      List<InetSocketAddress> otherListeners,
       NodeLauncher.@Nullable Admission admission) {}
 
   private static final SettingNames ETCD_NAMES =
@@ -443,7 +446,9 @@ public final class NodeCommand extends ApexCommand {
         throw new UserMistake("--port is " + port + ", expected 1 to 65535.", "Choose a free one.");
       }
       NodeSettings settings =
-          NodeSettings.of(id, bind, port, members, directory()).withCluster(cluster);
+          NodeSettings.of(id, bind, port, members, directory())
+              .withCluster(cluster)
+              .withOtherListeners(asEtcd == null ? List.of() : asEtcd.otherListeners);
       return recording.applyTo(options.applyTo(settings.withKeys(keys).withTls(tls)));
     }
   }

@@ -69,10 +69,10 @@ final class NodeEtcdOptions {
         new NodeEndpoint.Settings(
             "node-" + node.node(),
             List.of(url),
-            List.of(
-                new Listener("--etcd-port", new InetSocketAddress(node.bind(), port), tls, true)),
+            List.of(new Listener("--etcd-port", new InetSocketAddress(node.bind(), port), tls)),
             PROGRESS_INTERVAL,
             compaction.flags().retention(),
+            EtcdServices.MAX_REQUEST_BYTES,
             EtcdServices.DEFAULT_MAX_TXN_OPS,
             /* ownsCluster= */ false));
   }

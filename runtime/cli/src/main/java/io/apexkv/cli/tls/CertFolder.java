@@ -61,6 +61,19 @@ public record CertFolder(Path folder) {
     return save(name, Certificates.ofClient(ca, name, notAfter(ca, days)));
   }
 
+  /** Creates a self-signed certificate and key, unless an unexpired one exists. */
+  public void keepSelfSigned(String name, List<String> hosts, Duration validity)
+      throws IOException {
+    if (!has(name)
+        || PemFiles.certificates(new PemFiles.Named("the generated file", certificate(name)))
+            .getFirst()
+            .getNotAfter()
+            .toInstant()
+            .isBefore(Instant.now())) {
+      save(name, Certificates.selfSigned(hosts, Instant.now().plus(validity)));
+    }
+  }
+
   /** A dialer that trusts this CA, and presents no client certificate. */
   public NodeDialer dialer() {
     return NodeDialer.of(

@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +34,19 @@ class AsEtcdCommandTest {
       value = {
         "-heartbeat-interval 100 --experimental-initial-corrupt-check | apex import",
         "--auto-tls=0 --tls-min-version TLS1.2 --cipher-suites= | apex import",
-        "--peer-auto-tls | does not support",
-        "--client-crl-file crl.pem | does not support",
+        "--discovery-srv example.test | does not support",
+        "--client-crl-file crl.pem | use http",
+        "--peer-cert-allowed-cn a | use http",
+        "--listen-peer-urls https://127.0.0.1:1 --peer-auto-tls --peer-client-cert-auth | verifies"
+            + " no",
+        "--listen-client-urls https://127.0.0.1:1 --client-cert-allowed-hostname a |"
+            + " --trusted-ca-file",
+        "--listen-peer-urls https://127.0.0.1:1,http://127.0.0.1:2 | one scheme",
+        "--cipher-suites ECDHE-RSA-AES128-GCM-SHA256 | Go's names",
+        "--cipher-suites TLS_RSA_WITH_RC4_128_SHA --tls-max-version TLS1.2 | no suite",
+        "--cipher-suites TLS_AES_128_GCM_SHA256 --tls-min-version TLS1.3 | only to TLS 1.2",
+        "--tls-min-version TLS1.3 --tls-max-version TLS1.2 | is above",
+        "--tls-min-version TLS1.1 | TLS1.2 or TLS1.3",
         "--force-new-cluster | does not support",
         "--force-new-cluster | refound",
         "--client-cert-auth | use http",
@@ -42,7 +54,8 @@ class AsEtcdCommandTest {
         "--client-cert-auth false | not a known flag",
         "--listen-peer-urls https://127.0.0.1:1 --peer-cert-file a --peer-key-file b |"
             + " --peer-trusted-ca-file",
-        "--listen-client-urls unix://a:1 | expected an http",
+        "--listen-client-urls tcp://a:1 | expected an http",
+        "--listen-peer-urls unix://a:1 | peers use TCP",
         "--listen-client-urls http://127.0.0.1:1 | --advertise-client-urls",
         "--max-txn-ops 0 | a positive number",
         "--name | has no value"
@@ -69,7 +82,7 @@ class AsEtcdCommandTest {
     assertEquals(List.of("a", "d"), List.of(flags.get("name", ""), flags.get("data-dir", "")));
     assertEquals(Set.of("--max-wals", "ETCD_VER"), flags.ignored());
     assertThrows(
-        UserMistake.class, () -> new EtcdFlags(List.of(), Map.of("ETCD_PEER_CRL_FILE", "f")));
+        UserMistake.class, () -> new EtcdFlags(List.of(), Map.of("ETCD_PEER_CA_FILE", "f")));
   }
 
   @Test
@@ -84,8 +97,53 @@ class AsEtcdCommandTest {
     assertFalse(flags.isSet("name"));
     assertTrue(flags.isSet("peer-client-cert-auth"));
     assertEquals(Duration.ofSeconds(5), new EtcdConfig(flags).endpoint().progressInterval());
-    assertThrows(UserMistake.class, () -> ofFile("peer-transport-security: {allowed-cn: [a]}"));
+    assertEquals(
+        List.of("a", "b"),
+        ofFile("peer-transport-security: {allowed-cn: [a, b]}").list("peer-cert-allowed-cn", ""));
+    assertEquals(
+        Set.of("--socket-reuse-port", "--colour"),
+        ofFile("{socket-options: {reuse-port: true}, colour: red}").ignored());
+    assertThrows(UserMistake.class, () -> ofFile("peer-transport-security: {allowed-cns: [a]}"));
     assertThrows(UserMistake.class, () -> ofFile("name: ["));
+  }
+
+  @Test
+  void ofSeveralPeerUrlsEveryMemberChoosesTheSame() throws IOException {
+    EtcdConfig config =
+        new EtcdConfig(
+            ofFile(
+                """
+                name: a
+                listen-peer-urls: http://127.0.0.1:1,http://192.0.2.1:1
+                initial-advertise-peer-urls: http://127.0.0.1:1,http://192.0.2.1:1
+                initial-cluster: b=http://z:1,b=http://y:1,a=http://192.0.2.1:1,a=http://127.0.0.1:1,
+                """));
+    assertEquals(List.of("192.0.2.1:1", "y:1"), config.initialCluster());
+    assertTrue(config.nodeArguments().contains("--bind=192.0.2.1"));
+    assertEquals(List.of(new InetSocketAddress("127.0.0.1", 1)), config.otherPeerListeners());
+  }
+
+  @Test
+  void theInitialClusterMayHaveAnotherNameOfTheHost() throws IOException {
+    assertTrue(
+        prepare("--initial-cluster=default=http://127.0.0.1:2380")
+            .contains("--peers=127.0.0.1:2380:1"));
+  }
+
+  @Test
+  void peersRefuseAVersionThatTheyCannotUse() throws IOException {
+    EtcdConfig config =
+        new EtcdConfig(
+            ofFile(
+                """
+                data-dir: %s
+                listen-peer-urls: https://127.0.0.1:1
+                peer-transport-security: {auto-tls: true}
+                tls-max-version: TLS1.2
+                """
+                    .formatted(directory)));
+    String error = assertThrows(UserMistake.class, config::peerTls).toString();
+    assertTrue(error.contains("only TLS 1.3"), error);
   }
 
   private EtcdFlags ofFile(String text) throws IOException {

@@ -57,6 +57,19 @@ class KeyFormatsTest {
     assertRefused(cause, file, file);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "genrsa -traditional, RSA PRIVATE, PRIVATE",
+    "genpkey -algorithm RSA, PRIVATE, RSA PRIVATE",
+    "ecparam -genkey -name prime256v1, EC PRIVATE, PRIVATE"
+  })
+  void aKeyMayHaveTheLabelOfAnotherFormat(String command, String label, String other)
+      throws Exception {
+    Path file = generate(command);
+    Files.writeString(file, Files.readString(file).replace(label + " KEY", other + " KEY"));
+    assertDoesNotThrow(() -> ClientTls.fromPem(file, file, file));
+  }
+
   private static void assertRefused(String cause, Path certificate, Path key) {
     String ofLibrary =
         assertThrows(IOException.class, () -> ClientTls.fromPem(certificate, certificate, key))

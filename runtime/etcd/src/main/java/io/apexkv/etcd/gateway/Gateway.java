@@ -41,15 +41,15 @@ public final class Gateway {
 
   private final Semaphore channels = new Semaphore(MAX_CHANNELS);
 
-  private final boolean hasApi;
+  private final PortPolicy policy;
 
   public Gateway(
       Supplier<@Nullable EtcdServices> services,
       BooleanSupplier isLive,
       @Nullable List<String> urls,
       Semaphore bodyBytes,
-      boolean hasApi) {
-    this.hasApi = hasApi;
+      PortPolicy policy) {
+    this.policy = policy;
     this.services = services;
     this.isLive = isLive;
     this.urls = urls;
@@ -78,9 +78,8 @@ public final class Gateway {
     }
   }
 
-  /** False on a port for probes and metrics only. */
-  public boolean hasApi() {
-    return hasApi;
+  public PortPolicy policy() {
+    return policy;
   }
 
   public boolean hasOwnPort() {

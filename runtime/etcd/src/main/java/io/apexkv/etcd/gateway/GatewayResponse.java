@@ -30,6 +30,9 @@ final class GatewayResponse {
   /** Called once, when the response is fully written or the client has disconnected. */
   Runnable onComplete = () -> {};
 
+  /** The web pages that may read the response (CORS); empty for none. */
+  String allowedOrigin = "";
+
   private final Channel channel;
   private final boolean isChunked;
   private CharSequence contentType = HttpHeaderValues.APPLICATION_JSON;
@@ -123,6 +126,13 @@ final class GatewayResponse {
         .set(HttpHeaderNames.CONTENT_TYPE, contentType)
         .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
         .set("x-content-type-options", "nosniff");
+    if (!allowedOrigin.isEmpty()) {
+      response
+          .headers()
+          .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowedOrigin)
+          .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "GET, POST, OPTIONS")
+          .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, authorization, content-type");
+    }
     HttpUtil.setKeepAlive(response, !isLast);
     return response;
   }

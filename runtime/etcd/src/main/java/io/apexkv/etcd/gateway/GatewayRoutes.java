@@ -47,10 +47,8 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
   }
 
   void serve(String body) {
-    // Browsers send Origin with every POST, even after DNS rebinding.
-    if (answer.request.headers().contains(HttpHeaderNames.ORIGIN)) {
-      throw GatewayErrors.refusal(
-          Status.PERMISSION_DENIED, "web pages may not use this port; send no header Origin");
+    if (!admit()) {
+      return;
     }
     QueryStringDecoder uri = new QueryStringDecoder(answer.request.uri());
     String path = uri.rawPath();
@@ -65,6 +63,31 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
       case "/metrics" -> metrics();
       default -> call(methodAt(path), body);
     }
+  }
+
+  /** Applies the port's policy. Returns false if that has answered the request. */
+  private boolean admit() {
+    String host = answer.request.headers().get(HttpHeaderNames.HOST, "");
+    if (!caller.url().matches("\\w+s://.*") && !gateway.policy().allowsHost(host)) {
+      answer.sendText(
+          HttpResponseStatus.MISDIRECTED_REQUEST, TEXT, "--host-whitelist lacks this host\n");
+      return false;
+    }
+    // Browsers send Origin with every POST, even after DNS rebinding.
+    String origin = answer.request.headers().get(HttpHeaderNames.ORIGIN);
+    if (origin == null) {
+      return true;
+    }
+    if (!gateway.policy().allowsOrigin(origin)) {
+      throw GatewayErrors.refusal(
+          Status.PERMISSION_DENIED, "web pages may not use this port; send no header Origin");
+    }
+    answer.allowedOrigin = gateway.policy().allowsOrigin("*") ? "*" : origin;
+    boolean isPreflight = answer.request.method().equals(HttpMethod.OPTIONS);
+    if (isPreflight) {
+      answer.sendText(HttpResponseStatus.OK, TEXT, "");
+    }
+    return !isPreflight;
   }
 
   private void metrics() {
@@ -163,7 +186,7 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
 
   private MethodDescriptor<? extends Message, ? extends Message> methodAt(String path) {
     Matcher api = API.matcher(path);
-    String rest = api.matches() && gateway.hasApi() ? api.group(1) : "";
+    String rest = api.matches() && gateway.policy().hasJson() ? api.group(1) : "";
     String name = nameAt(rest);
     for (var method : gateway.services().methods().values()) {
       if (name.equals(method.getBareMethodName())) {

@@ -16,6 +16,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -25,11 +26,15 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 
 /** A listening socket that serves gRPC over HTTP/2, and the JSON gateway over HTTP/1.1 and 2. */
@@ -37,9 +42,6 @@ public final class ClientPort {
 
   /** How long a stopping port waits for calls in flight. */
   public static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(8);
-
-  /** Unlike our own clients, etcdctl 3.4 knows no TLS 1.3. */
-  private static final String[] TLS_VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
   /** While the endpoint starts, HTTP/2 waits, so probes get HTTP/1.1. */
   private static final List<String> ALPN_PROTOCOLS = List.of("h2", "http/1.1");
@@ -54,17 +56,22 @@ public final class ClientPort {
 
   /** Starts listening. */
   public ClientPort(
-      InetSocketAddress address, @Nullable EndpointTls tls, Gateway gateway, EventLoopGroup threads)
+      SocketAddress address, @Nullable EndpointTls tls, Gateway gateway, EventLoopGroup threads)
       throws IOException {
     this.tls = tls;
 
     this.gateway = gateway;
     http2Connections = new DefaultChannelGroup(threads.next(), /* stayClosed= */ true);
+    ServerBootstrap bootstrap = new ServerBootstrap();
+    if (address instanceof UnixDomainSocketAddress unix) {
+      deleteStaleSocket(unix.getPath());
+      bootstrap.channel(NioServerDomainSocketChannel.class);
+    } else {
+      bootstrap.channel(NioServerSocketChannel.class).childOption(ChannelOption.SO_KEEPALIVE, true);
+    }
     ChannelFuture bound =
-        new ServerBootstrap()
+        bootstrap
             .group(threads)
-            .channel(NioServerSocketChannel.class)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childHandler(new ConnectionInitializer())
             .bind(address)
             .awaitUninterruptibly();
@@ -74,6 +81,21 @@ public final class ClientPort {
     listener = bound.channel();
   }
 
+  /** A killed process leaves its socket behind. Any other kind of file stays. */
+  private static void deleteStaleSocket(Path path) throws IOException {
+    if (Files.exists(path) && Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+      Files.delete(path);
+    }
+  }
+
+  /** "host:port", or the path of a Unix socket. */
+  public static String textOf(SocketAddress address) {
+    return address instanceof InetSocketAddress tcp
+        ? NetUtil.toSocketAddressString(tcp)
+        : address.toString();
+  }
+
+  /** Only for a TCP port. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.localAddress();
   }
@@ -107,8 +129,10 @@ public final class ClientPort {
   }
 
   private String urlOf(Channel channel) {
-    return (tls == null ? "http://" : "https://")
-        + NetUtil.toSocketAddressString((InetSocketAddress) channel.localAddress());
+    SocketAddress address = channel.localAddress();
+    return (address instanceof UnixDomainSocketAddress ? "unix" : "http")
+        + (tls == null ? "://" : "s://")
+        + textOf(address);
   }
 
   private final class ConnectionInitializer extends ChannelInitializer<Channel> {
@@ -116,15 +140,11 @@ public final class ClientPort {
     @Override
     protected void initChannel(Channel connection) {
       if (tls != null) {
-        SSLEngine engine = tls.context().createSSLEngine();
-        engine.setUseClientMode(false);
-        engine.setNeedClientAuth(tls.requiresClientCertificate());
-        engine.setEnabledProtocols(TLS_VERSIONS);
-        if (!gateway.hasOwnPort()) { // its released clients may need the JDK's other ciphers
-          engine.setEnabledCipherSuites(
-              Stream.of(engine.getEnabledCipherSuites())
-                  .filter(Http2SecurityUtil.CIPHERS::contains)
-                  .toArray(String[]::new));
+        // The released clients of a gateway port may need the JDK's other ciphers.
+        SSLEngine engine =
+            tls.newEngine(
+                suite -> gateway.hasOwnPort() || Http2SecurityUtil.CIPHERS.contains(suite));
+        if (!gateway.hasOwnPort()) {
           engine.setHandshakeApplicationProtocolSelector(
               (_, offered) ->
                   (gateway.isStarting() ? ALPN_PROTOCOLS.reversed() : ALPN_PROTOCOLS)
@@ -155,7 +175,7 @@ public final class ClientPort {
       boolean isHttp2 =
           in.toString(in.readerIndex(), PREFACE.length(), StandardCharsets.US_ASCII)
               .equals(PREFACE);
-      if (isHttp2 && gateway.hasApi() && gateway.isStarting()) {
+      if (isHttp2 && gateway.policy().hasGrpc() && gateway.isStarting()) {
         hold(context, in);
         return;
       }

@@ -50,14 +50,14 @@ final class Http2Pipeline {
             new IdleStateHandler(PING_SECONDS, 0, 0),
             new WriteCoalescer(),
             new FlushConsolidationHandler(MAX_MERGED_FLUSHES, true),
-            new CodecBuilder().build(),
+            new CodecBuilder(port.gateway.policy().maxStreams()).build(),
             new Http2MultiplexHandler(new StreamRouter(port, port.callerOf(connection))),
             new ConnectionMonitor());
   }
 
   private static final class CodecBuilder extends Http2FrameCodecBuilder {
 
-    CodecBuilder() {
+    CodecBuilder(int maxStreams) {
       // The connection's window refills by itself, so that a paused stream blocks no other stream.
       Http2Connection state = new DefaultHttp2Connection(/* server= */ true);
       state
@@ -72,7 +72,7 @@ final class Http2Pipeline {
       initialSettings(
           Http2Settings.defaultSettings()
               .initialWindowSize(WINDOW_BYTES)
-              .maxConcurrentStreams(Integer.MAX_VALUE));
+              .maxConcurrentStreams(maxStreams));
       gracefulShutdownTimeoutMillis(ClientPort.DRAIN_TIMEOUT.toMillis());
       // Each cancelled call or watch is a RST_STREAM, so Netty's rate limits would hit real
       // clients.
@@ -96,7 +96,7 @@ final class Http2Pipeline {
     public void channelRead(ChannelHandlerContext context, Object frame) {
       Channel stream = context.channel();
       stream.config().setWriteBufferWaterMark(STREAM_BUFFER);
-      if (port.gateway.hasApi()
+      if (port.gateway.policy().hasGrpc()
           && frame instanceof Http2HeadersFrame first
           && GrpcWire.isGrpc(first.headers())) {
         GrpcStream.serve(stream, first, port.gateway.services(), caller);

@@ -76,6 +76,10 @@ final class EtcdCall<R> {
     memory = served.memory.new Account();
   }
 
+  int maxRequestBytes() {
+    return served.maxRequestBytes;
+  }
+
   /** Runs an action of this call on the services' thread. Thread-safe. */
   void enter(Runnable action) {
     if (served.scheduler.isOwnThread()) {

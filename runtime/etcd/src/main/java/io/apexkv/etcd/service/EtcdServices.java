@@ -40,7 +40,32 @@ public final class EtcdServices {
       Retention retention,
       boolean allowsStaleReads,
       int maxTxnOps,
-      AuthSettings auth) {}
+      AuthSettings auth,
+      int maxRequestBytes) {
+
+    /** With etcd's default limit for requests. */
+    public Settings(
+        List<String> urls,
+        Duration progressInterval,
+        long memoryBytes,
+        Retention retention,
+        boolean allowsStaleReads,
+        int maxTxnOps,
+        AuthSettings auth) {
+      this(
+          urls,
+          progressInterval,
+          memoryBytes,
+          retention,
+          allowsStaleReads,
+          maxTxnOps,
+          auth,
+          MAX_REQUEST_BYTES);
+    }
+  }
+
+  /** etcd's default limit for a request that may write. A larger one may not fit a log entry. */
+  public static final int MAX_REQUEST_BYTES = WriteService.MAX_REQUEST_BYTES;
 
   /** etcd's default limit for each list of a Txn. */
   public static final int DEFAULT_MAX_TXN_OPS = 128;

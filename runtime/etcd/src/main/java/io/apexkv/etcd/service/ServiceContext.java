@@ -76,6 +76,7 @@ final class ServiceContext {
 
   private final ClusterAccess link;
   private final Retention retention;
+  final int maxRequestBytes;
   private final WatchHub.Settings hubSettings;
   private LeaderStatus leaderStatus;
   private int keyspace;
@@ -101,6 +102,7 @@ final class ServiceContext {
     this.members = members;
     auth = settings.auth();
     retention = settings.retention();
+    maxRequestBytes = settings.maxRequestBytes();
     this.link = link;
     this.scheduler = scheduler;
     memory = new CallMemoryBudget(settings.memoryBytes(), this::later);

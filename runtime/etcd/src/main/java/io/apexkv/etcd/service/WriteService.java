@@ -83,7 +83,7 @@ final class WriteService {
       List<HistoryStep> steps,
       EtcdCall<R> call,
       BiFunction<Iterator<StepResult>, ResponseHeader, R> reply) {
-    EtcdErrors.require(request.getSerializedSize() <= MAX_REQUEST_BYTES, EtcdErrors.TOO_LARGE);
+    EtcdErrors.require(request.getSerializedSize() <= call.maxRequestBytes(), EtcdErrors.TOO_LARGE);
     boolean isOne = steps.size() == 1;
     HistoryStep whole = isOne ? steps.getFirst() : new HistoryStep.If(List.of(), steps, List.of());
     Function<StepResult, R> ofResult =

@@ -42,8 +42,7 @@ public final class ServerTransport implements AutoCloseable {
   private static final int GATHERED = 16;
 
   private final Selector selector;
-  private final ServerSocketChannel listener;
-  private final SelectionKey acceptKey;
+  private final List<SelectionKey> acceptKeys = new ArrayList<>();
   private final NetBounds bounds;
   private final long sweepNanos;
   private final Places places;
@@ -105,7 +104,6 @@ public final class ServerTransport implements AutoCloseable {
       Layout layout,
       long nowNanos)
       throws IOException {
-    this.listener = listener;
     this.routes = new ClientRoutes(node, members, locations);
     this.bounds = bounds;
     this.nowNanos = nowNanos;
@@ -125,8 +123,13 @@ public final class ServerTransport implements AutoCloseable {
     this.clients = new Clients(this, bounds, protocols);
     this.configured = members;
     this.peers = new Peers(this, bounds, cluster, node, members, layout);
+    add(listener);
+  }
+
+  /** Accepts at this socket too, and closes it at the end. Call it before the loop runs. */
+  public void add(ServerSocketChannel listener) throws IOException {
     listener.configureBlocking(false);
-    this.acceptKey = listener.register(selector, SelectionKey.OP_ACCEPT);
+    acceptKeys.add(listener.register(selector, SelectionKey.OP_ACCEPT));
   }
 
   /** Other servers must prove one of these keys. Call it before the loop runs. */
@@ -256,7 +259,7 @@ public final class ServerTransport implements AutoCloseable {
     links.clear();
     if (called) { // last: somebody may have to go for it, who has heard and said what it could
       called = false;
-      accept();
+      acceptKeys.forEach(this::accept);
     }
   }
 
@@ -333,8 +336,9 @@ public final class ServerTransport implements AutoCloseable {
   /** Accepts nobody any more; who is connected stays. */
   public void stopAccepting() throws IOException {
     called = false;
-    acceptKey.cancel();
-    listener.close();
+    for (SelectionKey key : acceptKeys) {
+      key.channel().close();
+    }
   }
 
   /** True if everything that clients were answered was given to their sockets. */
@@ -470,10 +474,10 @@ public final class ServerTransport implements AutoCloseable {
     link.updateInterest();
   }
 
-  private void accept() {
+  private void accept(SelectionKey acceptKey) {
     for (int i = Math.min(ACCEPTS_AT_ONCE, places.makeAcceptable()); i > 0; i--) {
       try {
-        SocketChannel channel = listener.accept();
+        SocketChannel channel = ((ServerSocketChannel) acceptKey.channel()).accept();
         if (channel == null) {
           return;
         }
@@ -508,8 +512,10 @@ public final class ServerTransport implements AutoCloseable {
         link.updateInterest();
       }
     }
-    if (acceptKey.isValid()) {
-      acceptKey.interestOps(SelectionKey.OP_ACCEPT);
+    for (SelectionKey key : acceptKeys) {
+      if (key.isValid()) {
+        key.interestOps(SelectionKey.OP_ACCEPT);
+      }
     }
   }
 
@@ -529,7 +535,7 @@ public final class ServerTransport implements AutoCloseable {
     if (gossip != null) {
       gossip.close();
     }
-    listener.close();
+    stopAccepting();
     selector.close();
   }
 }

@@ -2,7 +2,6 @@ package io.apexkv.server.node;
 
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsMode;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
@@ -14,11 +13,11 @@ final class ExposureCheck {
   /** A warning with the remedy; empty if the node is not exposed. */
   static Optional<String> of(NodeSettings settings, boolean isDefaultOff) {
     ServerTls tls = settings.tls();
-    InetAddress address = new InetSocketAddress(settings.bind(), 0).getAddress();
     boolean needsLogin = isDefaultOff && tls.clients() == TlsMode.REQUIRE;
     if (tls.requiresAuthentication()
         || needsLogin
-        || (address != null && address.isLoopbackAddress())) {
+        || (isLoopback(new InetSocketAddress(settings.bind(), 0))
+            && settings.otherListeners().stream().allMatch(ExposureCheck::isLoopback))) {
       return Optional.empty();
     }
     String reason =
@@ -31,5 +30,9 @@ final class ExposureCheck {
             + " and "
             + reason
             + ". Whoever reaches it can read and write everything; see docs/guides/tls.md");
+  }
+
+  private static boolean isLoopback(InetSocketAddress address) {
+    return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
   }
 }

@@ -46,6 +46,8 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -171,14 +173,14 @@ public final class Node {
       UnaryOperator<AsyncDisk> between,
       int otherFiles)
       throws StartRefused {
-    ServerSocketChannel listener = listen(settings.bind(), settings.port());
+    List<ServerSocketChannel> listeners = listen(settings);
     try {
-      return assemble(settings, directory, setup, listener, gossip, between, otherFiles);
+      return assemble(settings, directory, setup, listeners, gossip, between, otherFiles);
     } catch (StartRefused refused) {
-      closeQuietly(listener);
+      listeners.forEach(Node::closeQuietly);
       throw refused;
     } catch (IOException | IllegalArgumentException failed) {
-      closeQuietly(listener);
+      listeners.forEach(Node::closeQuietly);
       throw new StartRefused(
           "the node can't be set up: " + failed.getMessage() + ".",
           "Change the setting or the file that this names.");
@@ -189,7 +191,7 @@ public final class Node {
       NodeSettings settings,
       DataDirectory directory,
       Setup setup,
-      ServerSocketChannel listener,
+      List<ServerSocketChannel> listeners,
       GossipStart gossip,
       UnaryOperator<AsyncDisk> between,
       int otherFiles)
@@ -209,7 +211,7 @@ public final class Node {
     }
     ServerTransport transport =
         new ServerTransport(
-            listener,
+            listeners.getFirst(),
             bounds,
             protocols,
             config.cluster(),
@@ -217,6 +219,9 @@ public final class Node {
             config.members(),
             layout(config),
             clock.nowNanos());
+    for (ServerSocketChannel other : listeners.subList(1, listeners.size())) {
+      transport.add(other);
+    }
     transport.useKeys(settings.keys());
     transport.useAudit(settings.audit());
     transport.useTls(settings.tls(), "tls-" + config.node());
@@ -365,6 +370,21 @@ public final class Node {
       throw new StartRefused(
           "invalid settings: " + wrong.getMessage() + ".",
           "Change the option with that value. To see all options: ./apex help node");
+    }
+  }
+
+  /** Binds all of a node's addresses, or none. */
+  public static List<ServerSocketChannel> listen(NodeSettings settings) throws StartRefused {
+    List<ServerSocketChannel> listeners = new ArrayList<>();
+    try {
+      listeners.add(listen(settings.bind(), settings.port()));
+      for (InetSocketAddress other : settings.otherListeners()) {
+        listeners.add(listen(other.getHostString(), other.getPort()));
+      }
+      return listeners;
+    } catch (StartRefused refused) {
+      listeners.forEach(Node::closeQuietly);
+      throw refused;
     }
   }
 

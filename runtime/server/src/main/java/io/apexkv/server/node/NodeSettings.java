@@ -13,6 +13,7 @@ import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.protocol.redis.RedisAtomicity;
 import io.apexkv.server.tls.ServerTls;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,6 +37,7 @@ import java.util.function.Consumer;
  * @param tls whom it lets in, and how
  * @param spilling when keys leave its memory
  * @param audit hears who calls it
+ * @param otherListeners further addresses that serve the same as the port
  */
 public record NodeSettings(
     int node,
@@ -57,7 +59,8 @@ public record NodeSettings(
     RedisAtomicity redisAtomicity,
     ServerTls tls,
     MemtableFlushPolicy spilling,
-    Audit audit) {
+    Audit audit,
+    List<InetSocketAddress> otherListeners) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -94,7 +97,8 @@ public record NodeSettings(
         RedisAtomicity.WHOLE,
         ServerTls.NONE,
         MemtableFlushPolicy.ALWAYS,
-        Audit.NONE);
+        Audit.NONE,
+        List.of());
   }
 
   /** The same, which must belong to a cluster. */
@@ -156,6 +160,11 @@ public record NodeSettings(
     return but(copy -> copy.audit = other);
   }
 
+  /** The same, which listens on these addresses too. */
+  public NodeSettings withOtherListeners(List<InetSocketAddress> addresses) {
+    return but(copy -> copy.otherListeners = addresses);
+  }
+
   private NodeSettings but(Consumer<Copy> change) {
     Copy copy = new Copy();
     change.accept(copy);
@@ -179,7 +188,8 @@ public record NodeSettings(
         copy.redisAtomicity,
         copy.tls,
         copy.spilling,
-        copy.audit);
+        copy.audit,
+        copy.otherListeners);
   }
 
   /** The components that a {@code with} method can change. */
@@ -197,6 +207,7 @@ public record NodeSettings(
     ServerTls tls = tls();
     MemtableFlushPolicy spilling = spilling();
     Audit audit = audit();
+    List<InetSocketAddress> otherListeners = otherListeners();
   }
 
   /** Where the node's own process reaches it. The advertised address may not work from there. */

@@ -17,12 +17,18 @@ final class InboundTrustManager implements X509TrustManager {
   private final @Nullable PeerTlsIdentity cluster;
   private final List<X509Certificate> clientCas;
   private final @Nullable X509TrustManager clientTrust;
+  private final @Nullable CertificatePolicy etcdPolicy;
   private final CertificateInventory inventory;
 
+  /**
+   * @param etcdPolicy null for the JDK's rules
+   */
   InboundTrustManager(
       @Nullable PeerTlsIdentity cluster,
       List<X509Certificate> clientCas,
+      @Nullable CertificatePolicy etcdPolicy,
       CertificateInventory inventory) {
+    this.etcdPolicy = etcdPolicy;
     this.inventory = inventory;
     this.cluster = cluster;
     this.clientCas = clientCas;
@@ -32,7 +38,13 @@ final class InboundTrustManager implements X509TrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
     if (clientTrust != null && (cluster == null || !cluster.matches(chain[0]))) {
-      clientTrust.checkClientTrusted(chain, type);
+      if (etcdPolicy == null) {
+        clientTrust.checkClientTrusted(chain, type);
+      } else {
+        etcdPolicy.checkRevocation(
+            CertificateChains.verify(List.of(chain), clientCas, CertificateChains.Usage.CLIENT));
+        etcdPolicy.checkNames(chain[0]);
+      }
       inventory.presented(chain, Instant.now());
     }
   }

@@ -1,59 +1,52 @@
 package io.apexkv.server.tls;
 
+import io.apexkv.server.tls.CertificateChains.Usage;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
+import java.util.Locale;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Verifies peer certificates. A dialled server's certificate must name its host. A caller gets all
- * permissions, so its certificate must be a server's too, and, as in etcd, name the caller's
- * address. The node's own certificate needs no matching name, because the node dials itself at its
- * bind address.
+ * Verifies peer certificates as etcd does: a dialled server's must name its host, and a caller's
+ * its address. A caller gets all permissions, so a client's certificate from the same CA is
+ * refused. The node's own certificates need no matching name, because the node dials itself at its
+ * bind address. Without a CA, nothing is verified.
  */
 final class PeerTrustManager extends X509ExtendedTrustManager {
-  // The types of subject alternative names (RFC 5280).
-  private static final int DNS_NAME = 2;
-  private static final int IP_ADDRESS = 7;
+  private final NodeCertificate own;
+  private final List<X509Certificate> cas;
+  private final PeerPolicy policy;
 
-  private final X509Certificate own;
-  private final boolean checksAddresses;
-  private final X509ExtendedTrustManager trust;
-
-  PeerTrustManager(NodeCertificate certificate, boolean checksAddresses) {
-    this.checksAddresses = checksAddresses;
-    own = certificate.identity().certificate();
-    trust = (X509ExtendedTrustManager) TlsContexts.trusting(certificate.clientCas());
+  PeerTrustManager(NodeCertificate own, PeerPolicy policy) {
+    this.own = own;
+    this.policy = policy;
+    cas = own.clientCas();
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    if (!own.equals(chain[0])) {
-      trust.checkServerTrusted(chain, type);
-    }
+    throw new CertificateException("the dialled host is unknown");
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    if (!own.equals(chain[0])) {
-      trust.checkServerTrusted(chain, type, socket);
-    }
+    checkDialled(List.of(chain), ((SSLSocket) socket).getHandshakeSession().getPeerHost());
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    if (!own.equals(chain[0])) {
-      trust.checkServerTrusted(chain, type, engine);
-    }
+    checkDialled(List.of(chain), engine.getPeerHost());
   }
 
   @Override
@@ -64,41 +57,82 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    trust.checkClientTrusted(chain, type, socket);
-    checkCaller(chain, socket.getInetAddress());
+    checkCaller(List.of(chain), socket.getInetAddress());
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    trust.checkClientTrusted(chain, type, engine);
-    checkCaller(chain, InetAddress.ofLiteral(engine.getPeerHost()));
+    checkCaller(List.of(chain), InetAddress.ofLiteral(engine.getPeerHost()));
   }
 
-  private void checkCaller(X509Certificate[] chain, InetAddress caller)
-      throws CertificateException {
-    if (own.equals(chain[0])) {
+  private void checkDialled(List<X509Certificate> chain, String host) throws CertificateException {
+    X509Certificate leaf = chain.getFirst();
+    if (cas.isEmpty() || leaf.equals(own.identity().certificate())) {
       return;
     }
-    trust.checkServerTrusted(chain, "UNKNOWN"); // the key exchange's name in TLS 1.3
-    Collection<List<?>> names =
-        Objects.requireNonNullElse(chain[0].getSubjectAlternativeNames(), List.of());
-    for (int kind : List.of(IP_ADDRESS, DNS_NAME)) {
-      for (List<?> name : names) {
-        if (name.getFirst().equals(kind)
-            && (!checksAddresses || matches((String) name.get(1), caller))) {
-          return;
-        }
-      }
+    policy.certificates().checkRevocation(CertificateChains.verify(chain, cas, Usage.SERVER));
+    policy.certificates().checkNames(leaf);
+    if (!CertificateNames.isFor(leaf, host)) {
+      throw new CertificateException("the peer certificate has no alternative name for " + host);
     }
-    throw new CertificateException(
-        "the peer certificate has no alternative name for " + caller.getHostAddress());
+  }
+
+  private void checkCaller(List<X509Certificate> chain, InetAddress caller)
+      throws CertificateException {
+    if (cas.isEmpty()) {
+      return;
+    }
+    X509Certificate leaf = chain.getFirst();
+    boolean isOwn = leaf.equals(own.dialling().certificate());
+    List<X509Certificate> path = isOwn ? chain : CertificateChains.verify(chain, cas, Usage.CLIENT);
+    policy.certificates().checkRevocation(path);
+    if (!isOwn || !isLocal(caller)) { // members may share a certificate
+      policy.certificates().checkNames(leaf);
+    }
+    if (isOwn) {
+      return;
+    }
+    List<String> hosts = CertificateNames.hostsOf(leaf);
+    if (!policy.certificates().restrictsNames()
+        && (hosts.isEmpty() || !CertificateChains.isValid(chain, cas, Usage.SERVER))
+        && !isSeparatePeerCertificate(path)) {
+      throw new CertificateException(
+          "'%s' may be a client's certificate. If it is a peer's, list it in --peer-cert-allowed-cn"
+              .formatted(leaf.getSubjectX500Principal()));
+    }
+    if (policy.checksAddresses()
+        && !hosts.isEmpty()
+        && hosts.stream().noneMatch(host -> matches(host, caller))) {
+      throw new CertificateException(
+          "the peer certificate has no alternative name for " + caller.getHostAddress());
+    }
+  }
+
+  /** Where peers dial with separate certificates, those look like the certificates of clients. */
+  private boolean isSeparatePeerCertificate(List<X509Certificate> path) {
+    var subject = own.dialling().certificate().getSubjectX500Principal();
+    boolean hasOwnSubject =
+        !subject.getName().isEmpty() && subject.equals(path.getFirst().getSubjectX500Principal());
+    return !own.dialling().equals(own.identity())
+        && (hasOwnSubject
+            || !CertificateChains.isValid(path, policy.clientCas().get(), Usage.CLIENT));
+  }
+
+  private static boolean isLocal(InetAddress caller) {
+    try {
+      return caller.isLoopbackAddress() || NetworkInterface.getByInetAddress(caller) != null;
+    } catch (SocketException unknown) {
+      return false;
+    }
   }
 
   /** It may wait for DNS; handshakes do not run on the node's thread. */
   private static boolean matches(String host, InetAddress caller) {
     if (host.startsWith("*.")) {
-      return caller.getCanonicalHostName().endsWith(host.substring(1));
+      String name = caller.getCanonicalHostName();
+      return !name.equals(caller.getHostAddress())
+          && name.toLowerCase(Locale.ROOT).endsWith(host.substring(1).toLowerCase(Locale.ROOT));
     }
     try {
       return Stream.of(InetAddress.getAllByName(host))
@@ -112,6 +146,6 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return trust.getAcceptedIssuers();
+    return cas.toArray(X509Certificate[]::new);
   }
 }

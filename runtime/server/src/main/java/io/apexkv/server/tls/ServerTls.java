@@ -48,7 +48,13 @@ public final class ServerTls {
   private final @Nullable PeerTlsIdentity cluster;
   private final TlsMode clients;
   private final boolean checksClients;
-  private final boolean checksPeerAddresses;
+
+  /** Null unless servers use certificates instead of the cluster key. */
+  private final @Nullable PeerPolicy peerPolicy;
+
+  /** Null unless certificates are verified by etcd's rules. */
+  private final @Nullable CertificatePolicy etcdPolicy;
+
   private final LongAdder plainClients = new LongAdder();
   private final CertificateInventory inventory = new CertificateInventory();
 
@@ -64,6 +70,21 @@ public final class ServerTls {
       @Nullable PeerTlsIdentity cluster,
       TlsMode clients,
       @Nullable NodeCertificate certificate) {
+    this(peers, cluster, clients, certificate, null);
+  }
+
+  /** For an etcd endpoint, which creates its own engines. A null policy means the JDK's rules. */
+  public static ServerTls ofEndpoint(
+      NodeCertificate certificate, @Nullable CertificatePolicy etcdPolicy) {
+    return new ServerTls(TlsMode.OFF, null, TlsMode.PREFER, certificate, etcdPolicy);
+  }
+
+  private ServerTls(
+      TlsMode peers,
+      @Nullable PeerTlsIdentity cluster,
+      TlsMode clients,
+      @Nullable NodeCertificate certificate,
+      @Nullable CertificatePolicy etcdPolicy) {
     if ((peers == TlsMode.OFF) != (cluster == null)
         || (clients == TlsMode.OFF) != (certificate == null)
         || (clients == TlsMode.REQUIRE && peers != TlsMode.REQUIRE)) {
@@ -73,41 +94,53 @@ public final class ServerTls {
     this.peers = peers;
     this.cluster = cluster;
     this.clients = clients;
-    checksPeerAddresses = false;
+    this.etcdPolicy = etcdPolicy;
+    peerPolicy = null;
     checksClients = certificate != null && !certificate.clientCas().isEmpty();
     current = cluster == null && certificate == null ? null : currentOf(certificate);
   }
 
   /**
    * Mutual TLS without a cluster key, as between etcd's peers. It admits only servers: see {@link
-   * PeerTrustManager}.
+   * PeerTrustManager}. Without a CA it only encrypts, and every caller is anonymous.
    */
-  public ServerTls(NodeCertificate peerCertificate, boolean checksPeerAddresses) {
-    if (peerCertificate.clientCas().isEmpty()) {
-      throw new IllegalArgumentException("peer certificates need a CA");
-    }
+  public ServerTls(NodeCertificate peerCertificate, PeerPolicy policy) {
     peers = TlsMode.REQUIRE;
     cluster = null;
     clients = TlsMode.REQUIRE;
-    checksClients = true;
-    this.checksPeerAddresses = checksPeerAddresses;
+    checksClients = !peerCertificate.clientCas().isEmpty();
+    peerPolicy = policy;
+    etcdPolicy = policy.certificates();
     current = currentOf(peerCertificate);
   }
 
-  /** Whether servers authenticate with certificates of a CA, instead of the cluster key. */
+  /** Whether servers use certificates from files, instead of the cluster key. */
   public boolean usesPeerCertificates() {
-    return peers == TlsMode.REQUIRE && cluster == null;
+    return peerPolicy != null;
+  }
+
+  /** Whether every server must prove itself in its handshake. */
+  public boolean authenticatesPeers() {
+    return peers == TlsMode.REQUIRE && (cluster != null || checksClients);
   }
 
   /** The context for connecting to a server. Peer TLS must not be off. */
   public SSLContext diallingContext() {
-    return Objects.requireNonNull(Objects.requireNonNull(current).dialling());
+    return Objects.requireNonNull(forHandshake().dialling());
+  }
+
+  /** A resumed session would skip the revocation list, and new contexts resume none. */
+  private Current forHandshake() {
+    Current shared = Objects.requireNonNull(current);
+    return etcdPolicy == null || etcdPolicy.revocations() == null
+        ? shared
+        : currentOf(shared.certificate());
   }
 
   private Current currentOf(@Nullable NodeCertificate certificate) {
     PeerTrustManager peerTrust =
-        certificate != null && usesPeerCertificates()
-            ? new PeerTrustManager(certificate, checksPeerAddresses)
+        certificate != null && peerPolicy != null
+            ? new PeerTrustManager(certificate, peerPolicy)
             : null;
     SSLContext context =
         TlsContexts.of(
@@ -117,13 +150,16 @@ public final class ServerTls {
             peerTrust != null
                 ? peerTrust
                 : new InboundTrustManager(
-                    cluster, certificate == null ? List.of() : certificate.clientCas(), inventory));
+                    cluster,
+                    certificate == null ? List.of() : certificate.clientCas(),
+                    etcdPolicy,
+                    inventory));
     context.getServerSessionContext().setSessionCacheSize(MAX_CACHED_SESSIONS);
     if (certificate != null && peerTrust != null) {
       return new Current(
           certificate,
           context,
-          TlsContexts.of(TlsContexts.presenting(certificate.identity()), peerTrust));
+          TlsContexts.of(TlsContexts.presenting(certificate.dialling()), peerTrust));
     }
     return new Current(certificate, context, cluster == null ? null : cluster.dialling());
   }
@@ -190,7 +226,15 @@ public final class ServerTls {
 
   /** The current certificate's context, for a server that creates its own engines. */
   public SSLContext context() {
-    return Objects.requireNonNull(current).context();
+    return forHandshake().context();
+  }
+
+  /** The CAs of client certificates. */
+  public List<X509Certificate> clientCas() {
+    return Optional.ofNullable(current)
+        .map(Current::certificate)
+        .map(NodeCertificate::clientCas)
+        .orElse(List.of());
   }
 
   /** A server engine for a connection that began with {@link #FIRST_BYTE}. */
@@ -203,7 +247,7 @@ public final class ServerTls {
 
   /** Wraps a blocking socket from which {@link #FIRST_BYTE} was already read. */
   public SSLSocket accepting(Socket plain) throws IOException {
-    var factory = Objects.requireNonNull(current).context().getSocketFactory();
+    var factory = context().getSocketFactory();
     var consumed = new ByteArrayInputStream(new byte[] {FIRST_BYTE});
     SSLSocket socket = (SSLSocket) factory.createSocket(plain, consumed, true);
     socket.setSSLParameters(ofServer(socket.getSSLParameters()));
@@ -221,11 +265,6 @@ public final class ServerTls {
     SSLEngine engine =
         diallingContext().createSSLEngine(usesPeerCertificates() ? host : PeerTlsIdentity.NAME, -1);
     engine.setUseClientMode(true);
-    if (usesPeerCertificates()) {
-      SSLParameters parameters = engine.getSSLParameters();
-      parameters.setEndpointIdentificationAlgorithm("HTTPS");
-      engine.setSSLParameters(parameters);
-    }
     engine.setEnabledProtocols(new String[] {TlsContexts.PROTOCOL});
     return engine;
   }
@@ -237,7 +276,7 @@ public final class ServerTls {
           ? Optional.of("this node requires TLS of servers. Start the other one with --peer-tls")
           : Optional.empty();
     }
-    return isServer(session)
+    return isServer(session) || (usesPeerCertificates() && !authenticatesPeers())
         ? Optional.empty()
         : Optional.of(
             usesPeerCertificates()
@@ -301,7 +340,7 @@ public final class ServerTls {
     X509Certificate presented = certificateOf(session);
     if (presented != null
         && usesPeerCertificates()) { // a resumed session may outlive its certificate
-      return presented.getNotAfter().toInstant().isAfter(Instant.now());
+      return checksClients && presented.getNotAfter().toInstant().isAfter(Instant.now());
     }
     return cluster != null && presented != null && cluster.matches(presented);
   }

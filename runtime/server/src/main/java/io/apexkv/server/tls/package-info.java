@@ -7,6 +7,8 @@
  *       from the cluster key.
  *   <li>{@link io.apexkv.server.tls.NodeCertificate}: the certificate that a node presents to
  *       clients, and the client CAs that it trusts.
+ *   <li>{@link io.apexkv.server.tls.CertificatePolicy} and {@link io.apexkv.server.tls.PeerPolicy}:
+ *       which certificates a member of {@code as-etcd} accepts.
  * </ul>
  *
  * <p>This package reads no files and issues no certificates; the command line does both.

@@ -1,0 +1,147 @@
+package io.apexkv.cli.asetcd;
+
+import static io.apexkv.cli.asetcd.TlsTools.CA;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.tls.ClientTlsFiles;
+import io.apexkv.server.node.RunningNode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members form a cluster with these peer flags. With -Dapex.control=etcd, etcd's members do. */
+@Tag("full")
+@Tag("long")
+@Timeout(300)
+class PeerSettingsTest {
+  private static final String PUT = "/v3/kv/put -d {\"key\":\"aw==\"}";
+
+  private final List<Process> members = new ArrayList<>();
+  private TlsTools tools;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    tools = new TlsTools(directory);
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    for (Process member : members) {
+      member.destroyForcibly().waitFor();
+    }
+  }
+
+  private static String address() throws IOException {
+    return RunningNode.members(1).getFirst().address();
+  }
+
+  /**
+   * Each member listens on two ports, and is known by the second. NAME stands for its name. Returns
+   * the first port of a.
+   */
+  private String formCluster(String flags) throws Exception {
+    List<String> names = List.of("a", "b");
+    List<String> others = List.of(address(), address());
+    List<String> peers = List.of(address(), address());
+    for (int i = 0; i < names.size(); i++) {
+      members.add(
+          tools.start(
+              names.get(i),
+              """
+              --listen-client-urls unix://DIR/NAME.sock --advertise-client-urls unix://DIR/NAME.sock
+              --listen-peer-urls https://%s,https://%s --initial-advertise-peer-urls https://%<s
+              --initial-cluster a=https://%s,b=https://%s %s
+              """
+                  .formatted(others.get(i), peers.get(i), peers.get(0), peers.get(1), flags)
+                  .replace("NAME", names.get(i))
+                  .replace("DIR", tools.directory().toString())));
+    }
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      tools.await(members.get(i), name, "--unix-socket " + name + ".sock http://localhost" + PUT);
+    }
+    return others.getFirst();
+  }
+
+  @Test
+  void withSeparateCertificatesAllowedNamesAndARevocationList() throws Exception {
+    tools.issue("ca", "ca", CA);
+    for (String name : List.of("a", "b")) {
+      String usage = "keyUsage=keyEncipherment";
+      tools.issue(name, "ca", usage, "extendedKeyUsage=serverAuth", "subjectAltName=IP:127.0.0.1");
+      tools.issueWith("-days 2", name + "-out", name, "ca", usage, "extendedKeyUsage=clientAuth");
+    }
+    tools.revoke();
+    formCluster(
+        """
+        --peer-cert-file NAME.crt --peer-key-file NAME.key --peer-trusted-ca-file ca.crt
+        --peer-client-cert-file NAME-out.crt --peer-client-key-file NAME-out.key
+        --peer-cert-allowed-cn a,b --peer-crl-file ca.crl --tls-min-version TLS1.3
+        """);
+  }
+
+  @Test
+  void withGeneratedCertificatesWhichLetNobodyBypassPasswords() throws Exception {
+    String peer = formCluster("--peer-auto-tls");
+    assumeFalse(TlsTools.IS_CONTROL);
+    NodeDialer anonymous =
+        NodeDialer.of(
+            new ClientTlsFiles("", tools.file("a.etcd/fixtures/peer/cert.pem"), null, null)
+                .context());
+    assertEquals("$-1", read(anonymous, peer));
+
+    String api = "--unix-socket a.sock http://localhost";
+    String root = "{\"name\":\"root\",\"password\":\"p\"}";
+    for (String call :
+        List.of(
+            "user/add -d " + root,
+            "user/grant -d {\"user\":\"root\",\"role\":\"root\"}",
+            "enable -d {}")) {
+      tools.await(members.getFirst(), "a", api + "/v3/auth/" + call);
+    }
+    while (!read(anonymous, peer).startsWith("-NO")) {
+      Thread.sleep(100);
+    }
+    String login = tools.curl(api + "/v3/auth/authenticate -d " + root);
+    String token = login.replaceFirst("(?s).*\"token\":\"([^\"]+).*", "$1");
+    tools.await(members.getFirst(), "a", "-H Authorization:" + token + " " + api + PUT);
+  }
+
+  private static String read(NodeDialer dialer, String address) throws IOException {
+    try (Socket socket = dialer.socket(address, Duration.ofMinutes(1))) {
+      socket.getOutputStream().write("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n".getBytes(US_ASCII));
+      return new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII))
+          .readLine();
+    }
+  }
+
+  @Test
+  void aloneOnPortZeroAcrossARestart() throws Exception {
+    for (int boot = 0; boot < 2; boot++) {
+      members.add(
+          tools.start(
+              "a",
+              """
+              --listen-client-urls unix://a.sock --advertise-client-urls unix://a.sock
+              --listen-peer-urls http://localhost:0 --initial-advertise-peer-urls http://localhost:0
+              --initial-cluster a=http://localhost:0
+              """));
+      tools.await(members.getLast(), "a", "--unix-socket a.sock http://localhost" + PUT);
+      stop();
+    }
+  }
+}
