@@ -42,6 +42,7 @@ final class CallerAuthorizer {
   private final boolean isStrict;
   private final boolean isRoot;
   private final boolean mustLogIn;
+  private final boolean hasInvalidToken;
 
   /** The error for a caller without access. */
   private final Status denial;
@@ -67,6 +68,7 @@ final class CallerAuthorizer {
     user =
         known != null ? known : Objects.requireNonNull(users.table().user(Principal.DEFAULT_USER));
     mustLogIn = known == null && users.isEnabled();
+    hasInvalidToken = mustLogIn && !caller.token().isEmpty();
     Permissions granted = users.table().permissionsOf(user);
     permissions = mustLogIn ? Permissions.NONE : granted;
     denial = mustLogIn ? loginError(caller) : EtcdErrors.PERMISSION_DENIED;
@@ -223,7 +225,8 @@ final class CallerAuthorizer {
           RevisionClause.LEASES ->
           mayAccessKeyspace;
       case RevisionClause.COMPACT -> mayWriteAllKeys();
-      case RevisionClause.TRANSACT, RevisionClause.COMPARE -> allowsSteps(clause.body());
+      case RevisionClause.TRANSACT, RevisionClause.COMPARE ->
+          !hasInvalidToken && allowsSteps(clause.body());
       case RevisionClause.IF, RevisionClause.ELSE, RevisionClause.END, RevisionClause.TALLY -> true;
       case RevisionClause.PUT, RevisionClause.DELETE -> mayAccess(Permission.WRITE, keysOf(clause));
       case RevisionClause.RANGE, RevisionClause.CHANGES, RevisionClause.READ ->

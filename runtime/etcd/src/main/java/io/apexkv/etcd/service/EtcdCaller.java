@@ -19,6 +19,10 @@ public record EtcdCaller(String subject, String url, boolean needsLeader, String
     token = token.startsWith("Bearer ") ? token.substring("Bearer ".length()) : token;
   }
 
+  EtcdCaller withToken(String other) {
+    return new EtcdCaller(subject, url, needsLeader, other);
+  }
+
   /** A token must not reach a log. */
   @Override
   public String toString() {

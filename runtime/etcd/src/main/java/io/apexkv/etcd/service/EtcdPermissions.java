@@ -40,7 +40,9 @@ final class EtcdPermissions {
 
   boolean allows(Permission permission, KeyInterval keys) {
     RangeSet<String> allowed = permission == Permission.WRITE ? writable : readable;
-    return allowed.encloses(keysOf(text(keys.key()), text(keys.end())));
+    Range<String> asked = keysOf(text(keys.key()), text(keys.end()));
+    // A range that ends before it begins has no keys, so any permission will do.
+    return asked.isEmpty() ? !allowed.isEmpty() : allowed.encloses(asked);
   }
 
   /** Whether these permissions allow everything that {@code others} do. */

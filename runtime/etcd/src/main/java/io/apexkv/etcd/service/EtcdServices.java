@@ -81,6 +81,7 @@ public final class EtcdServices {
   private final Map<MethodDescriptor<?, ?>, Opener<?, ?>> openers = new HashMap<>();
   private final ServiceContext served;
   private final EndpointMetrics metrics;
+  private final ExpiringTokens tokens;
 
   public EtcdServices(
       ClusterAccess link,
@@ -113,7 +114,12 @@ public final class EtcdServices {
     add(ElectionGrpc.getLeaderMethod(), ElectionService::leader);
     add(ElectionGrpc.getObserveMethod(), ObserveCall::begin);
     add(ElectionGrpc.getResignMethod(), ElectionService::resign);
-    LoginService logins = new LoginService(served, link);
+    tokens =
+        new ExpiringTokens(
+            settings.auth().tokenTtl(),
+            () -> link.leaderStatus().users(),
+            System::currentTimeMillis);
+    LoginService logins = new LoginService(served, link, tokens);
     add(AuthGrpc.getAuthenticateMethod(), logins::authenticate);
     new AuthService(served, link, this).register();
 
@@ -146,9 +152,11 @@ public final class EtcdServices {
       MethodDescriptor<Q, R> method, EtcdCaller caller, OutboundStream<R> replies) {
     @SuppressWarnings("unchecked") // addStream has put both in with the same types
     Opener<Q, R> opener = (Opener<Q, R>) Objects.requireNonNull(openers.get(method));
-    EtcdCall<R> call = new EtcdCall<>(served, caller, replies);
+    EtcdCall<R> call = new EtcdCall<>(served, tokens.use(caller), replies);
     InboundStream<Q> requests = new InboundStream<>(call, method);
-    call.enter(() -> requests.setHandler(opener.apply(call)));
+    Consumer<Q> keepTokenAlive =
+        method.getType().clientSendsOneMessage() ? _ -> {} : _ -> tokens.use(caller);
+    call.enter(() -> requests.setHandler(opener.apply(call).andThen(keepTokenAlive)));
     return requests;
   }
 

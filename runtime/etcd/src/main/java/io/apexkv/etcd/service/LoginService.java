@@ -53,11 +53,13 @@ final class LoginService {
 
   private final ServiceContext served;
   private final ClusterAccess link;
+  private final ExpiringTokens expiring;
 
   /** Completes when the rehashes that have begun are over. */
   private CompletableFuture<Void> rehashes = CompletableFuture.completedFuture(null);
 
-  LoginService(ServiceContext served, ClusterAccess link) {
+  LoginService(ServiceContext served, ClusterAccess link, ExpiringTokens expiring) {
+    this.expiring = expiring;
     this.served = served;
     this.link = link;
     worker = served.scheduler.newWorker("etcd-login");
@@ -91,10 +93,11 @@ final class LoginService {
             throw FAILED.asRuntimeException();
           }
           rehashIfOld(now, password);
+          String issued = expiring.issue(now, token);
           AuthService.answer(
               call,
               header ->
-                  AuthenticateResponse.newBuilder().setHeader(header).setToken(token).build());
+                  AuthenticateResponse.newBuilder().setHeader(header).setToken(issued).build());
         });
   }
 
