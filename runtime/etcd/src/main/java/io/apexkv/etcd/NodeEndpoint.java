@@ -43,6 +43,7 @@ public final class NodeEndpoint {
       Retention retention,
       int maxRequestBytes,
       int maxTxnOps,
+      AuthSettings auth,
       boolean ownsCluster) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeEndpoint.class);
@@ -80,7 +81,7 @@ public final class NodeEndpoint {
               settings.retention,
               /* allowsStaleReads= */ true,
               settings.maxTxnOps,
-              AuthSettings.LIKE_ETCD,
+              settings.auth,
               settings.maxRequestBytes);
       listening = new EtcdEndpoint(services, settings.listeners, () -> isLive.getAsBoolean());
     }

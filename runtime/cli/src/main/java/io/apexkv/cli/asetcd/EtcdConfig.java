@@ -144,6 +144,7 @@ final class EtcdConfig {
             .retention(),
         maxRequestBytes(),
         flags.number("max-txn-ops", EtcdServices.DEFAULT_MAX_TXN_OPS),
+        EtcdAuthFlags.of(flags),
         /* ownsCluster= */ true);
   }
 

@@ -22,6 +22,7 @@ final class EtcdFlags {
   private static final Set<String> SUPPORTED =
       words(
           """
+          auth-token auth-token-ttl bcrypt-cost
           name data-dir config-file listen-client-urls listen-client-http-urls advertise-client-urls
           listen-metrics-urls listen-peer-urls initial-advertise-peer-urls initial-cluster
           initial-cluster-state cert-file key-file trusted-ca-file client-cert-auth peer-cert-file
@@ -74,8 +75,7 @@ final class EtcdFlags {
   private static final Set<String> REFUSED =
       words(
           """
-          ca-file= peer-ca-file= auth-token=simple
-          auth-token-ttl= bcrypt-cost= force-new-cluster=false proxy=off
+          ca-file= peer-ca-file= force-new-cluster=false proxy=off
           discovery= discovery-srv= discovery-srv-name= discovery-proxy= discovery-token=
           discovery-endpoints=
           """);

@@ -9,6 +9,7 @@ import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.Listener;
 import io.apexkv.etcd.NodeEndpoint;
+import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
@@ -74,6 +75,7 @@ final class NodeEtcdOptions {
             compaction.flags().retention(),
             EtcdServices.MAX_REQUEST_BYTES,
             EtcdServices.DEFAULT_MAX_TXN_OPS,
+            AuthSettings.LIKE_ETCD,
             /* ownsCluster= */ false));
   }
 }

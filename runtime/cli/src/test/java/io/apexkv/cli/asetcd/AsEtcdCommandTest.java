@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.RunningNode;
@@ -144,6 +145,23 @@ class AsEtcdCommandTest {
                     .formatted(directory)));
     String error = assertThrows(UserMistake.class, config::peerTls).toString();
     assertTrue(error.contains("only TLS 1.3"), error);
+  }
+
+  @Test
+  void tokensExpireOnlyIfTheirFlagIsGiven() {
+    assertEquals(AuthSettings.LIKE_ETCD, auth("--auth-token=simple", "--bcrypt-cost=0"));
+    assertEquals(
+        new AuthSettings(false, 12, Duration.ofSeconds(5)),
+        auth("--auth-token-ttl=5", "--bcrypt-cost=12"));
+    assertEquals(Duration.ofMinutes(5), auth("--auth-token-ttl=0").tokenTtl());
+    for (String flag :
+        List.of("--auth-token=jwt,sign-method=HS256", "--auth-token-ttl=5m", "--bcrypt-cost=32")) {
+      assertThrows(UserMistake.class, () -> auth(flag));
+    }
+  }
+
+  private static AuthSettings auth(String... flags) {
+    return new EtcdConfig(new EtcdFlags(List.of(flags), Map.of())).endpoint().auth();
   }
 
   private EtcdFlags ofFile(String text) throws IOException {
