@@ -32,7 +32,7 @@ public final class ReadPage {
     round = set.round();
     positions = set.takeStale();
     this.status = set.hasStale() ? ReadStep.PARTIAL : status;
-    boolean isWhole = positions.size() == set.clauses.count() && positions.getFirst() == 0;
+    boolean isWhole = positions.size() == set.clauses.count();
     clauses = isWhole ? set.clauses : parse(set.clauses.copy(positions), positions.size());
   }
 

@@ -35,6 +35,8 @@ final class CrossPartitionRead {
   /** The heap of the collected results. */
   long resultBytes;
 
+  boolean waitsForMemory;
+
   private final ReadCoordinator coordinator;
   private final StepCalls calls;
   private final KernelClock clock;
@@ -46,7 +48,7 @@ final class CrossPartitionRead {
   private int expiredRounds;
   private boolean ignoresExpiry;
   private boolean holdsKeys;
-  private boolean waitsForMemory;
+  private boolean hasWaitedForMemory;
   private boolean hasEnded;
 
   // The current round.
@@ -81,7 +83,9 @@ final class CrossPartitionRead {
   }
 
   void beginRound() {
-    waitsForMemory = waitsForMemory && !coordinator.takeLargeTurn(this);
+    if (waitsForMemory) {
+      awaitMemory();
+    }
     if (waitsForMemory || !reachesAll()) {
       startOver();
       return;
@@ -105,6 +109,16 @@ final class CrossPartitionRead {
         hold = Hold.YIELDING; // the intent's owner locks its partitions in ascending order
       }
     }
+  }
+
+  /** The reads before it end or time out, so its first wait needs no timeout. */
+  private void awaitMemory() {
+    if (!hasWaitedForMemory) {
+      mostCollected = 0;
+      extendDeadline();
+    }
+    waitsForMemory = !coordinator.takeLargeTurn(this);
+    hasWaitedForMemory |= !waitsForMemory;
   }
 
   private boolean reachesAll() {
@@ -165,7 +179,10 @@ final class CrossPartitionRead {
     expiredParts += code == ReadStep.VALIDATE && status == ReadStep.EXPIRED ? 1 : 0;
     if (status == ReadStep.PARTIAL) {
       backsOff |= page.capacity() == ReadStep.PAGE_HEAD_BYTES; // the leader lacks memory
-      extendDeadline();
+      if (plan.collected() > mostCollected) {
+        mostCollected = plan.collected();
+        extendDeadline();
+      }
     }
     coordinator.count(this, part.resultBytes() - before);
     if (resultBytes > ReadStep.MAX_VALUE_BYTES + (long) plan.clauses() * ResultCodes.ITEM_BYTES) {
@@ -179,8 +196,7 @@ final class CrossPartitionRead {
 
   /** Like the GETs that it replaces, a long read times out only if it makes no progress. */
   private void extendDeadline() {
-    if (request.command == ClientCommand.LONG_READ && plan.collected() > mostCollected) {
-      mostCollected = plan.collected();
+    if (request.command == ClientCommand.LONG_READ) {
       deadlineNanos = clock.nowNanos() + timeoutNanos;
     }
   }

@@ -147,10 +147,19 @@ public final class ReadCoordinator {
 
   /** Whether a read may exceed the limit on results, until {@link #endLargeTurn}. */
   boolean takeLargeTurn(CrossPartitionRead read) {
-    if (large == null && longResults.bytes() <= ReadStep.MAX_VALUE_BYTES) {
+    if (large == null && longResults.bytes() <= ReadStep.MAX_VALUE_BYTES && isNext(read)) {
       large = read;
     }
     return read.equals(large);
+  }
+
+  /** Whether no older read waits for memory. */
+  private boolean isNext(CrossPartitionRead read) {
+    int i = reads.first();
+    while (!reads.valueAt(i).equals(read) && !reads.valueAt(i).waitsForMemory) {
+      i = reads.next(i);
+    }
+    return reads.valueAt(i).equals(read);
   }
 
   void endLargeTurn(CrossPartitionRead read) {

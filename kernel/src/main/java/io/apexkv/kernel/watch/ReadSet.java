@@ -47,7 +47,7 @@ public final class ReadSet {
   private int round;
 
   /** Pages go round robin, so that hot keys do not keep the others from being read. */
-  private int nextClause;
+  private int nextClause; // stale, or 0
 
   ReadSet(long id, Clauses clauses, Engine engine, GroupHistory history) {
     this.id = id;
@@ -89,18 +89,17 @@ public final class ReadSet {
     return status;
   }
 
-  /** The next page's clauses. Call it when their snapshot is taken, before disk reads. */
+  /** The next page's clauses, in order. Call it when their snapshot is taken, before disk reads. */
   public List<Integer> takeStale() {
     List<Integer> taken = new ArrayList<>();
-    while (taken.size() < pageClauses && hasStale()) {
-      int next = stale.nextSetBit(nextClause);
-      int clause = next >= 0 ? next : stale.nextSetBit(0);
+    int clause = stale.nextSetBit(nextClause);
+    for (; clause >= 0 && taken.size() < pageClauses; clause = stale.nextSetBit(clause)) {
       taken.add(clause);
-      nextClause = clause + 1;
       stale.clear(clause);
       renewed.clear(clause);
       expiryMillis[clause] = Items.NEVER;
     }
+    nextClause = Math.max(0, clause);
     return taken;
   }
 

@@ -352,6 +352,32 @@ final class CrossPartitionReadTest {
   }
 
   @Test
+  void aKeyOfAnEarlierPageMayChange() {
+    restartWithTables(Knobs.DEFAULT.with(Knob.READ_PAGE_BYTES, 1));
+    for (int millis = 0; millis < 12; millis++) {
+      MiniClient reader = send(1, "ABSENT $2a; GET $1; GET $2b; GET $2c; ELSE; GET $2d; GET $2e");
+      cluster.run(millis);
+      run("PUT $2a 1; PUT $2d 1; PUT $2e 1");
+      assertTrue(MiniTransaction.answer(reader).matches("THEN( absent){3}|ELSE 1 1"));
+      run("DEL $2a; DEL $2d; DEL $2e");
+    }
+  }
+
+  @Test
+  void largeReadsWaitTheirTurnWithoutATimeout() {
+    restartWithTables(Knobs.DEFAULT.with(Knob.READ_TXN_BYTES, 1));
+    run("PUT $2t " + "x".repeat(3000));
+    cluster.delayMillis = 20;
+    List<MiniClient> readers = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      readers.add(sendWide(0));
+    }
+    for (MiniClient reader : readers) {
+      assertEquals('x', fetch(reader).get(2000));
+    }
+  }
+
+  @Test
   void aReadWithoutALeaderLeavesTheMemoryToOthers() {
     restartWithTables(Knobs.DEFAULT.with(Knob.READ_TXN_BYTES, 1));
     run("PUT $1 " + "x".repeat(1100));
