@@ -144,7 +144,11 @@ public final class Descriptions implements CommandHandler {
     u64(buffer, config.cluster().high());
     u64(buffer, config.cluster().low());
     u32(buffer, config.node());
-    u32(buffer, life.state().ordinal() << 24 | config.durability().ordinal() << 16);
+    u32(
+        buffer,
+        life.state().ordinal() << 24
+            | config.durability().ordinal() << 16
+            | electionTimeoutTenths());
     u64(buffer, life.bootCounter());
     u64(buffer, life.uptimeNanos(clock.nowNanos()));
     u64(buffer, log.usedBytes());
@@ -157,6 +161,12 @@ public final class Descriptions implements CommandHandler {
     u64(buffer, snapshots.fileBytes());
     u64(buffer, incarnation());
     endRow(buffer, row);
+  }
+
+  /** In tenths of a second, rounded up. */
+  private int electionTimeoutTenths() {
+    long tenths = (config.timing().electionTimeoutNanos() - 1) / 100_000_000L + 1;
+    return (int) Math.min(tenths, 0xFFFF);
   }
 
   /** If a node reports 0 and knows a leader, clients assume that the cluster has no incarnation. */

@@ -49,7 +49,8 @@ final class DescriptionTest {
     assertEquals(Configs.CLUSTER.high(), frame.getLong());
     assertEquals(Configs.CLUSTER.low(), frame.getLong());
     assertEquals(server.node, frame.getInt());
-    assertEquals(1 << 24, frame.getInt(), "serving");
+    assertEquals(1 << 8, frame.getShort(), "serving");
+    assertEquals(2, frame.getShort(), "an election timeout of 150 ms");
     assertEquals(1, frame.getLong(), "boot counter");
     assertEquals(askedNanos - 1_000 * MiniCluster.MILLI, frame.getLong(), "up since");
     long logBytes = frame.getLong();

@@ -21,6 +21,7 @@ import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /** A blocking connection to one node, for one request at a time. */
 public final class NodeConnection implements AutoCloseable {
@@ -39,6 +40,9 @@ public final class NodeConnection implements AutoCloseable {
           : "this version does not understand the node's answer";
     }
   }
+
+  /** The field's offset in a description. {@link ClusterDescription} can't gain a component. */
+  private static final int ELECTION_TIMEOUT_AT = 30;
 
   private final Socket socket;
   private int sequence;
@@ -93,6 +97,13 @@ public final class NodeConnection implements AutoCloseable {
   /** Asks what the node knows of itself and its cluster. */
   public ClusterDescription describe() throws IOException {
     return decode(ask(ClientCommand.DESCRIBE), ClientAnswer.DESCRIPTION, DescriptionCodec::decode);
+  }
+
+  /** Asks for the node's election timeout, rounded up to 100 ms; zero before version 0.3.0. */
+  public Duration electionTimeout() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.DESCRIBE);
+    var _ = decode(answer, ClientAnswer.DESCRIPTION, DescriptionCodec::decode);
+    return Duration.ofMillis(100L * answer.payload().getChar(ELECTION_TIMEOUT_AT));
   }
 
   /** Asks for the newest map that the node has. */

@@ -61,6 +61,15 @@ class ClientPortTest {
     own.close();
   }
 
+  private static double metric(String name) throws Exception {
+    return get("/metrics")
+        .lines()
+        .filter(line -> line.startsWith(name + " "))
+        .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+        .findAny()
+        .orElseThrow();
+  }
+
   private static String get(String path) throws Exception {
     return RawEtcd.get(own.endpoint.url() + path);
   }
@@ -172,10 +181,15 @@ class ClientPortTest {
     for (String line :
         List.of(
             "etcd_server_has_leader 1.0",
+            "etcd_server_proposals_pending 0.0",
             "etcd_debugging_mvcc_current_revision " + revision,
             "grpc_server_handled_total{grpc_code=\"NotFound\",grpc_method=\"LeaseRevoke\","
                 + "grpc_service=\"etcdserverpb.Lease\",grpc_type=\"unary\"} 1.0")) {
       assertTrue(metrics.contains(line), line);
+    }
+    for (String name : List.of("committed", "applied")) {
+      String counter = "etcd_server_proposals_" + name + "_total";
+      eventually(() -> metric(counter) >= revision); // each revision is a log entry
     }
   }
 }

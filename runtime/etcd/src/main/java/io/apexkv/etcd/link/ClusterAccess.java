@@ -28,6 +28,8 @@ public interface ClusterAccess {
   /** The latest leader status, normally refreshed several times a second. */
   LeaderStatus leaderStatus();
 
+  LeaderTimeouts timeouts();
+
   /** The keyspace id, which changes if the keyspace is dropped and recreated. */
   int keyspace();
 

@@ -39,15 +39,13 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
 
-  /** etcd's default request timeout. */
-  public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
-
   public static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final int MAX_REQUESTS = 65_536;
   private static final long MAX_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   private final List<String> seeds;
   private final String name;
+  private final LeaderTimeouts timeouts;
   private final LeaderPoller poll;
   private final Thread pollThread =
       Thread.ofPlatform().daemon().name("etcd-link").unstarted(this::pollLoop);
@@ -65,7 +63,8 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private volatile int keyspace;
   private volatile boolean isFinding;
 
-  private ClusterLink(List<String> seeds, String name) {
+  private ClusterLink(List<String> seeds, String name, LeaderTimeouts timeouts) {
+    this.timeouts = timeouts;
     this.seeds = List.copyOf(seeds);
     this.name = name;
     poll = new LeaderPoller(seeds, this::isServed);
@@ -82,7 +81,16 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
    * @throws UserMistake if the cluster refuses, so that waiting would not help
    */
   public static ClusterLink await(List<String> seeds, String name) throws InterruptedException {
-    ClusterLink link = new ClusterLink(seeds, name);
+    ClusterLink link;
+    try (LeaderPoller first = new LeaderPoller(seeds, _ -> true)) {
+      Duration electionTimeout =
+          retry(
+              () -> {
+                var _ = first.ask();
+                return first.electionTimeout();
+              });
+      link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout));
+    }
     try {
       link.begin();
       return link;
@@ -135,6 +143,11 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   }
 
   @Override
+  public LeaderTimeouts timeouts() {
+    return timeouts;
+  }
+
+  @Override
   public int keyspace() {
     return keyspace;
   }
@@ -152,9 +165,9 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     clients.forEach(ApexClient::close);
   }
 
-  private static ApexClient clientOf(List<String> seeds) {
+  private ApexClient clientOf(List<String> seeds) {
     return NodeConnector.client(seeds)
-        .timeout(REQUEST_TIMEOUT)
+        .timeout(timeouts.request())
         .pending(MAX_REQUESTS, MAX_REQUEST_BYTES)
         .build();
   }
@@ -170,11 +183,26 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   }
 
   private void begin() throws InterruptedException {
+    keyspace =
+        retry(
+            () -> {
+              leaderStatus = poll.ask();
+              return findOrCreate();
+            });
+    // Connects all clients now: open connections outlast key files that change before the nodes'.
+    clients.forEach(client -> client.submit(ClientRequest.describe(null), _ -> {}));
+    pollThread.start();
+  }
+
+  private interface Attempt<T> {
+    T run() throws IOException;
+  }
+
+  private static <T> T retry(Attempt<T> attempt) throws InterruptedException {
     OutageLogger errorLog = new OutageLogger();
-    while (keyspace == 0) {
+    while (true) {
       try {
-        leaderStatus = poll.ask();
-        keyspace = findOrCreate();
+        return attempt.run();
       } catch (IOException failed) {
         String error = String.valueOf(failed.getMessage());
         requireNoRefusal(error);
@@ -182,9 +210,6 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
         Thread.sleep(POLL_INTERVAL);
       }
     }
-    // Connects all clients now: open connections outlast key files that change before the nodes'.
-    clients.forEach(client -> client.submit(ClientRequest.describe(null), _ -> {}));
-    pollThread.start();
   }
 
   private static void requireNoRefusal(String error) {

@@ -67,6 +67,11 @@ final class LeaderPoller implements AutoCloseable {
     }
   }
 
+  /** The election timeout of the node that has answered the last {@link #ask}. */
+  Duration electionTimeout() throws IOException {
+    return nodes.connection().electionTimeout();
+  }
+
   /** The address of the last node that has answered, even if it knew no leader. */
   String lastResponder() {
     return lastResponder;
@@ -114,6 +119,7 @@ final class LeaderPoller implements AutoCloseable {
         cluster,
         group.term(),
         group.commit(),
+        group.applied(),
         newest.table(),
         newest.version(),
         level,

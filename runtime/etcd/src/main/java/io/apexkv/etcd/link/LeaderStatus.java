@@ -17,6 +17,7 @@ public record LeaderStatus(
     long cluster,
     long term,
     long index,
+    long appliedIndex,
     UserTable users,
     long usersVersion,
     int level,

@@ -26,7 +26,7 @@ record UserTableWriter(ClusterLink link) {
    * @throws io.grpc.StatusRuntimeException if the cluster refuses the change
    */
   boolean change(UnaryOperator<UserTable> change) {
-    Deadline deadline = Deadline.after(ClusterLink.REQUEST_TIMEOUT);
+    Deadline deadline = Deadline.after(link.timeouts().request());
     Set<UserTable> sent = new HashSet<>();
     long written = Long.MAX_VALUE;
     try (ClusterClient nodes =

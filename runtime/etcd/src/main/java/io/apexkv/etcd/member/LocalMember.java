@@ -59,6 +59,8 @@ public final class LocalMember implements AutoCloseable {
   static final Duration NODE_TIMEOUT = Duration.ofSeconds(2);
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
 
+  final Duration requestTimeout;
+
   private final Settings settings;
   private final MemberStore store;
   private final long id;
@@ -73,6 +75,7 @@ public final class LocalMember implements AutoCloseable {
 
   private LocalMember(ClusterLink link, Settings settings) throws IOException {
     this.settings = settings;
+    requestTimeout = link.timeouts().request();
     node = new ClusterClient(List.of(settings.address), NODE_TIMEOUT, (_, _) -> true);
     try (ClusterClient _ = node) {
       description = node.describe();

@@ -194,8 +194,8 @@ public record MemberAdmin(LocalMember local) {
         });
   }
 
-  private static void await(BooleanSupplier condition) {
-    if (!Deadline.after(ClusterLink.REQUEST_TIMEOUT).await(ClusterLink.POLL_INTERVAL, condition)) {
+  private void await(BooleanSupplier condition) {
+    if (!Deadline.after(local.requestTimeout).await(ClusterLink.POLL_INTERVAL, condition)) {
       throw timeout();
     }
   }

@@ -79,7 +79,19 @@ final class EndpointMetrics {
         "etcd_server_has_leader",
         "1 if the endpoint reaches a leader.",
         () -> served.hasLeader() ? 1 : 0);
+    gauge(
+        "etcd_server_proposals_pending",
+        "Writes that the endpoint has sent, and the cluster has not answered yet.",
+        served::pendingWrites);
     LocalMember local = served.local;
+    counter(
+        "etcd_server_proposals_committed_total",
+        "The commit index of this member, or else of the leader.",
+        () -> local == null ? served.leaderStatus().index() : local.raft().commit());
+    counter(
+        "etcd_server_proposals_applied_total",
+        "The applied index of this member, or else of the leader.",
+        () -> local == null ? served.leaderStatus().appliedIndex() : local.raft().applied());
     if (local != null) {
       gauge("etcd_server_is_leader", "1 if this member leads.", () -> local.isLeader() ? 1 : 0);
       Collector wal = () -> walDurations(local.settings().disk());

@@ -9,6 +9,7 @@ import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HubStream;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.etcd.link.LeaderStatus;
+import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.Status;
@@ -335,8 +336,12 @@ final class EtcdCall<R> {
 
   /** Registers a call that may run indefinitely. */
   void markLongLived() {
-    EtcdErrors.requireNone(served.rejection(caller.needsLeader()));
+    EtcdErrors.requireNone(served.termination(caller.needsLeader()));
     served.supervise(this);
+  }
+
+  LeaderTimeouts timeouts() {
+    return served.timeouts;
   }
 
   CallerAuthorizer authorizer() {

@@ -64,7 +64,7 @@ final class HashCall {
                 failure -> {
                   if (failure.reason() == HistoryFailure.Reason.FUTURE
                       && served.scheduler.nanoTime() - startNanos
-                          < ClusterLink.REQUEST_TIMEOUT.toNanos()) {
+                          < served.timeouts.request().toNanos()) {
                     served.scheduler.schedule(
                         ClusterLink.POLL_INTERVAL, () -> call.enter(() -> scan(revision, status)));
                   } else {

@@ -22,13 +22,10 @@ import java.util.function.LongConsumer;
 /** etcd's Lease service, except {@link KeepAliveCall}. TTLs are in seconds. */
 final class LeaseService {
 
-  /** etcd's minimum TTL with its default timeouts. Shorter TTLs are raised to it. */
-  private static final long MIN_SECONDS = 2;
-
   private LeaseService() {}
 
   static void grant(LeaseGrantRequest request, EtcdCall<LeaseGrantResponse> call) {
-    long seconds = Math.max(MIN_SECONDS, request.getTTL());
+    long seconds = Math.max(call.timeouts().minLeaseSeconds(), request.getTTL());
     EtcdErrors.require(
         seconds <= secondsOf(RevisionRequest.MAX_LEASE_MILLIS), EtcdErrors.LEASE_TOO_LONG);
     Function<LeaseState, LeaseGrantResponse> reply =

@@ -10,6 +10,7 @@ import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.WatchHub;
 import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.etcd.link.LeaderStatus;
+import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
@@ -37,12 +38,6 @@ final class ServiceContext {
   /** When serializable reads stop waiting for the leader. */
   private static final int STALE_READ_TICKS = 10;
 
-  /** When the leader counts as lost. etcd waits three election timeouts. */
-  private static final int LEADERLESS_TICKS = 30;
-
-  /** A user table that is unconfirmed for this long is stale, and no data is served. */
-  private static final int STALE_USERS_TICKS = 100;
-
   /** Writes are throttled once the watches have lagged for this long. */
   private static final int LAGGING_TICKS = 2;
 
@@ -51,6 +46,7 @@ final class ServiceContext {
   private static final int MAX_AUTHORIZERS = 4096;
 
   final Scheduler scheduler;
+  final LeaderTimeouts timeouts;
   final CallMemoryBudget memory;
   final MemberDirectory members;
   final AuthSettings auth;
@@ -83,6 +79,7 @@ final class ServiceContext {
   private WatchHub hub;
   private AutoCompactor compactor;
   private long silentTicks;
+  private long pendingWrites;
   private long failedWrites;
   private long leaderChanges;
   private boolean isStopping;
@@ -104,16 +101,16 @@ final class ServiceContext {
     retention = settings.retention();
     maxRequestBytes = settings.maxRequestBytes();
     this.link = link;
+    timeouts = link.timeouts();
     this.scheduler = scheduler;
     memory = new CallMemoryBudget(settings.memoryBytes(), this::later);
-    int progressTicks = (int) Math.ceilDiv(settings.progressInterval().toMillis(), TICK_MILLIS);
     hubSettings =
         new WatchHub.Settings(
             WAIT_MILLIS,
             MAX_FEEDS,
             memory.maxBytesPerCall() / MAX_FEEDS,
-            progressTicks,
-            LEADERLESS_TICKS);
+            ticksOf(settings.progressInterval()),
+            ticksOf(timeouts.streams()));
     leaderStatus = link.leaderStatus();
     keyspace = link.keyspace();
     hub = newHub();
@@ -135,6 +132,10 @@ final class ServiceContext {
 
   long leaderChanges() {
     return leaderChanges;
+  }
+
+  long pendingWrites() {
+    return pendingWrites;
   }
 
   long failedWrites() {
@@ -167,7 +168,7 @@ final class ServiceContext {
                 users(), caller, auth.isStrict(), leaderStatus.users().user(user)));
   }
 
-  /** Why a call must end now; null if it may continue. */
+  /** Why a new call is refused; null if it may start. */
   @Nullable
   Status rejection(boolean needsLeader) {
     if (isStopping) {
@@ -176,12 +177,22 @@ final class ServiceContext {
     return needsLeader && !hasLeader() ? EtcdErrors.NO_LEADER : null;
   }
 
+  /** Why a long-lived call must end now; null if it may continue. */
+  @Nullable
+  Status termination(boolean needsLeader) {
+    return rejection(needsLeader && silentTicks >= ticksOf(timeouts.streams()));
+  }
+
   boolean hasLeader() {
-    return silentTicks < LEADERLESS_TICKS;
+    return silentTicks < ticksOf(timeouts.leader());
   }
 
   boolean knowsUsers() {
-    return silentTicks < STALE_USERS_TICKS;
+    return silentTicks < ticksOf(timeouts.users());
+  }
+
+  private static int ticksOf(Duration time) {
+    return (int) Math.ceilDiv(time.toMillis(), TICK_MILLIS);
   }
 
   /** Tracks a call, to end it if its caller loses a permission or the endpoint can't serve. */
@@ -204,6 +215,7 @@ final class ServiceContext {
 
   /** Batches the requests of the current event loop task, to wake the client's thread once. */
   private void send(ClientRequest request, Completion completion) {
+    pendingWrites += request.isWrite() ? 1 : 0;
     unsent.add(new SubmittedRequest(request, outcome -> enqueue(request, completion, outcome)));
     if (unsent.size() == 1) {
       later(this::sendAll);
@@ -214,6 +226,7 @@ final class ServiceContext {
   private void enqueue(ClientRequest request, Completion completion, Outcome outcome) {
     Runnable complete =
         () -> {
+          pendingWrites -= request.isWrite() ? 1 : 0;
           if (request.isWrite() && !(outcome instanceof Outcome.Value)) {
             failedWrites++;
           }
@@ -310,7 +323,7 @@ final class ServiceContext {
 
   private void recheckCalls(boolean haveUsersChanged) {
     for (EtcdCall<?> call : List.copyOf(longLivedCalls.keySet())) {
-      Status rejection = rejection(call.caller.needsLeader());
+      Status rejection = termination(call.caller.needsLeader());
       CallerAuthorizer before = longLivedCalls.replace(call, call.authorizer());
       if (before != null && haveUsersChanged) {
         call.recheckAccess(before);

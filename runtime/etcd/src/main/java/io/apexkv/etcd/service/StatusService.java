@@ -53,7 +53,7 @@ final class StatusService {
                                     status,
                                     served.hasLeader() ? leaderAmong(others) : 0)
                                 .setRaftIndex(served.leaderStatus().index())
-                                .setRaftAppliedIndex(served.leaderStatus().index())
+                                .setRaftAppliedIndex(served.leaderStatus().appliedIndex())
                                 .build())));
   }
 
