@@ -17,7 +17,10 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.grpc.CallOptions;
+import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +55,8 @@ class ClientPortTest {
 
   @AfterEach
   void allMemoryIsReleased() throws Exception {
-    eventually(() -> get("/metrics").contains("apexkv_etcd_call_memory_bytes 0.0"));
+    eventually(() -> metric("apexkv_etcd_call_memory_bytes") == 0);
+    eventually(() -> metric("apexkv_etcd_unsent_bytes") == 0);
   }
 
   @AfterAll
@@ -168,6 +172,45 @@ class ClientPortTest {
         assertEquals(i, stream.next().getWatchId());
       }
     }
+  }
+
+  /** Each stream could buffer 512 KiB, and all together 50 MiB. */
+  @Test
+  void stalledStreamsStayWithinTheirMemoryAndOthersContinue() throws Exception {
+    try (RawEtcd stalling = new RawEtcd(own.endpoint.url());
+        RawWatches quick = client.watch(watching("stall/"))) {
+      for (int i = 0; i < 100; i++) {
+        var _ = stalling.watch(watching("stall/"));
+      }
+      for (int i = 0; i < 4; i++) {
+        long revision = client.put("stall/" + i, VALUE);
+        assertEquals(revision, quick.next().getEvents(0).getKv().getModRevision());
+        assertTrue(metric("apexkv_etcd_unsent_bytes") < 20 << 20);
+      }
+    }
+  }
+
+  @Test
+  void idleStreamsAreChargedLittle() throws Exception {
+    try (RawEtcd idle = new RawEtcd(own.endpoint.url())) {
+      for (int i = 0; i < 200; i++) {
+        var _ = idle.watch(watching("idle/" + i));
+      }
+      assertTrue(metric("apexkv_etcd_call_memory_bytes") < 200 * 2048);
+    }
+  }
+
+  @Test
+  void metadataMayBeLarge() throws Exception {
+    String large = "x".repeat(48 << 10);
+    Metadata metadata = new Metadata();
+    metadata.put(Metadata.Key.of("trace", Metadata.ASCII_STRING_MARSHALLER), large);
+    var kv = client.kv.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
+    assertEquals(0, kv.range(RawEtcd.range("none").build()).getCount());
+
+    var version = URI.create(own.endpoint.url() + "/version").toURL().openConnection();
+    version.setRequestProperty("Grpc-Metadata-Trace", large);
+    assertEquals("HTTP/1.1 200 OK", version.getHeaderField(0));
   }
 
   @Test

@@ -1,6 +1,11 @@
 package io.apexkv.etcd.gateway;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.IOException;
@@ -29,5 +34,20 @@ public final class ConnectionErrors {
       }
     }
     LOG.error("a request has failed; this is a bug in ApexKV, please report it", error);
+  }
+
+  /**
+   * Fails an HTTP/1.1 connection or an HTTP/2 stream, and frees what waits to be written. gRPC
+   * clients retry after this error, unlike after a cancellation.
+   */
+  public static void abort(Channel channel) {
+    Channel connection = channel instanceof Http2StreamChannel ? channel.parent() : channel;
+    if (channel instanceof Http2StreamChannel && connection.isWritable()) {
+      var _ = channel.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.INTERNAL_ERROR));
+    } else {
+      // The handlers would first wait for their own last bytes to be written.
+      ChannelHandlerContext socket = connection.pipeline().firstContext();
+      var _ = socket == null ? connection.close() : socket.close();
+    }
   }
 }

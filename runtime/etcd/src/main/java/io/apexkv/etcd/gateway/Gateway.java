@@ -17,8 +17,12 @@ import java.util.function.Supplier;
 /** Serves the etcd services as JSON, like etcd's gRPC gateway, with probes and metrics. */
 public final class Gateway {
 
-  /** Of HTTP/1.1 connections and HTTP/2 streams together. */
-  private static final int MAX_CHANNELS = 8192;
+  /** The limit for a request's headers, and so for gRPC's metadata. */
+  public static final int MAX_HEADER_BYTES = 64 << 10;
+
+  /** Of HTTP/1.1 connections and HTTP/2 streams together: one for each 32 KiB of heap. */
+  private static final int MAX_CHANNELS =
+      Math.clamp(Runtime.getRuntime().maxMemory() / (32 << 10), 8192, 1 << 20);
 
   private static final int IDLE_SECONDS = 120;
 

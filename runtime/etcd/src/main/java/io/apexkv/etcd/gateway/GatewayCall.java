@@ -50,6 +50,9 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
         new GatewayCall<>(answer, !method.getType().serverSendsOneMessage(), requests, printer);
     InboundStream<Q> inbound = gateway.services().start(method, route.caller(), call);
     call.inbound = inbound;
+    answer.request.headers().clear(); // a stream would hold them for its whole life
+    answer.onBuffered = inbound::buffered;
+    answer.onDrained = inbound::drained;
     answer.onReady = () -> answer.later(inbound::ready);
     answer.onComplete =
         () -> {
@@ -96,6 +99,11 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
       answer.part("," + json.substring(from, json.lastIndexOf(']')));
       suffix = "]}";
     };
+  }
+
+  @Override
+  public void abort() {
+    answer.abort();
   }
 
   /** Deferred, because a rejection may come before {@link #start} has set the cleanup callback. */

@@ -1,9 +1,11 @@
 package io.apexkv.etcd.gateway;
 
+import io.apexkv.etcd.service.InboundStream;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -18,6 +20,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.util.function.LongConsumer;
 
 /** The HTTP response to one gateway request: a JSON object, or a stream of JSON lines. */
 final class GatewayResponse {
@@ -32,6 +35,10 @@ final class GatewayResponse {
 
   /** The web pages that may read the response (CORS); empty for none. */
   String allowedOrigin = "";
+
+  // Called with the memory of each line, when it enters and leaves the send buffer.
+  LongConsumer onBuffered = _ -> {};
+  LongConsumer onDrained = _ -> {};
 
   private final Channel channel;
   private final boolean isChunked;
@@ -85,18 +92,21 @@ final class GatewayResponse {
   /** Only the status of the first line is sent. */
   void line(HttpResponseStatus status, String json) {
     begin(status);
-    write(new DefaultHttpContent(bytesOf(json + "\n")));
+    ByteBuf bytes = bytesOf(json + "\n");
+    long charged = (long) bytes.readableBytes() + InboundStream.WRITE_OVERHEAD_BYTES;
+    onBuffered.accept(charged);
+    write(new DefaultHttpContent(bytes)).addListener(_ -> onDrained.accept(charged));
   }
 
   /** Sends a part of a successful response. */
   void part(String text) {
     begin(HttpResponseStatus.OK);
-    write(new DefaultHttpContent(bytesOf(text)));
+    var _ = write(new DefaultHttpContent(bytesOf(text)));
   }
 
   /** Fails a response whose status has been sent. */
   void abort() {
-    var _ = channel.close();
+    ConnectionErrors.abort(channel);
   }
 
   void endLines() {
@@ -116,7 +126,7 @@ final class GatewayResponse {
       hasBegun = true;
       HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
       HttpUtil.setTransferEncodingChunked(head, isChunked);
-      write(withHeaders(head));
+      var _ = write(withHeaders(head));
     }
   }
 
@@ -137,8 +147,8 @@ final class GatewayResponse {
     return response;
   }
 
-  private void write(HttpObject part) {
-    channel.writeAndFlush(part).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+  private ChannelFuture write(HttpObject part) {
+    return channel.writeAndFlush(part).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
   }
 
   private void endWith(HttpObject part) {

@@ -19,6 +19,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.SslHandler;
@@ -184,7 +185,10 @@ public final class ClientPort {
         Http2Pipeline.install(connection, ClientPort.this);
         http2Connections.add(connection);
       } else {
-        gateway.serve(connection, new HttpServerCodec(), () -> callerOf(connection));
+        gateway.serve(
+            connection,
+            new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(Gateway.MAX_HEADER_BYTES)),
+            () -> callerOf(connection));
       }
       context.pipeline().remove(this);
     }

@@ -13,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -40,6 +41,9 @@ import java.util.function.Consumer;
  */
 final class GrpcStream<Q extends Message, R extends Message> extends ChannelInboundHandlerAdapter
     implements OutboundStream<R> {
+
+  /** A large reply is written in slices, so that a slow client does not look stalled. */
+  private static final int SLICE_BYTES = 64 << 10;
 
   private final Channel stream;
   private final MethodDescriptor<Q, R> method;
@@ -225,10 +229,13 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   @Override
   public void send(R reply) {
     if (method.getType().serverSendsOneMessage()) {
-      write(
-          GrpcWire.encode(stream.alloc(), reply, reply.getSerializedSize())); // the trailers flush
+      // The trailers flush it.
+      var _ = write(GrpcWire.encode(stream.alloc(), reply, reply.getSerializedSize()));
       return;
     }
+    inbound.buffered(
+        (long) reply.getSerializedSize()
+            + (batch.isEmpty() ? InboundStream.WRITE_OVERHEAD_BYTES : 0));
     batch.add(reply);
     batchBytes += reply.getSerializedSize();
     if (batchBytes >= Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE) {
@@ -241,28 +248,37 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   private void flushBatch() {
     if (!batch.isEmpty()) {
       ByteBuf messages = GrpcWire.encodeAll(stream.alloc(), batch, batchBytes);
+      long charged = (long) batchBytes + InboundStream.WRITE_OVERHEAD_BYTES;
       batch.clear();
       batchBytes = 0;
-      write(messages);
+      while (messages.readableBytes() > SLICE_BYTES) {
+        write(messages.readRetainedSlice(SLICE_BYTES)).addListener(_ -> inbound.drained(0));
+      }
+      write(messages).addListener(_ -> inbound.drained(charged));
       stream.flush();
     }
   }
 
   @Override
   public Consumer<R> sendInParts(R first, int totalBytes) {
-    write(GrpcWire.encode(stream.alloc(), first, totalBytes));
+    var _ = write(GrpcWire.encode(stream.alloc(), first, totalBytes));
     return part -> {
       ByteBuf bytes = GrpcWire.append(stream.alloc().ioBuffer(part.getSerializedSize()), part);
       var _ = stream.writeAndFlush(new DefaultHttp2DataFrame(bytes));
     };
   }
 
-  private void write(ByteBuf data) {
+  private ChannelFuture write(ByteBuf data) {
     if (!hasSentHeaders) {
       hasSentHeaders = true;
       var _ = stream.write(new DefaultHttp2HeadersFrame(GrpcWire.responseHeaders()));
     }
-    var _ = stream.write(new DefaultHttp2DataFrame(data));
+    return stream.write(new DefaultHttp2DataFrame(data));
+  }
+
+  @Override
+  public void abort() {
+    ConnectionErrors.abort(stream);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.apexkv.etcd.port;
 
 import io.apexkv.etcd.gateway.ConnectionErrors;
+import io.apexkv.etcd.gateway.Gateway;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.kernel.base.Nullable;
 import io.netty.channel.Channel;
@@ -72,6 +73,7 @@ final class Http2Pipeline {
       initialSettings(
           Http2Settings.defaultSettings()
               .initialWindowSize(WINDOW_BYTES)
+              .maxHeaderListSize(Gateway.MAX_HEADER_BYTES)
               .maxConcurrentStreams(maxStreams));
       gracefulShutdownTimeoutMillis(ClientPort.DRAIN_TIMEOUT.toMillis());
       // Each cancelled call or watch is a RST_STREAM, so Netty's rate limits would hit real

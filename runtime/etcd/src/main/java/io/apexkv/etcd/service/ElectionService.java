@@ -35,14 +35,17 @@ final class ElectionService {
   private static final Status NO_LEADER_KEY =
       Status.UNKNOWN.withDescription("\"leader\" field must be provided");
 
-  private ElectionService() {}
+  private final ServiceContext served;
 
-  static void lock(LockRequest request, EtcdCall<LockResponse> call) {
+  ElectionService(ServiceContext served) {
+    this.served = served;
+  }
+
+  void lock(LockRequest request, EtcdCall<LockResponse> call) {
     ElectionCandidate.begin(
+        served,
         call,
-        request.getName(),
-        request.getLease(),
-        ByteString.EMPTY,
+        new ElectionCandidate.Entry(request.getName(), request.getLease(), ByteString.EMPTY),
         (own, revision) ->
             call.answer(
                 LockResponse.newBuilder()
@@ -57,13 +60,12 @@ final class ElectionService {
     call.keyspace().run(deletion(request.getKey()), call.answering(reply));
   }
 
-  static void campaign(CampaignRequest request, EtcdCall<CampaignResponse> call) {
+  void campaign(CampaignRequest request, EtcdCall<CampaignResponse> call) {
     LeaderKey.Builder leader = LeaderKey.newBuilder().setName(request.getName());
     ElectionCandidate.begin(
+        served,
         call,
-        request.getName(),
-        request.getLease(),
-        request.getValue(),
+        new ElectionCandidate.Entry(request.getName(), request.getLease(), request.getValue()),
         (own, revision) -> {
           leader.setKey(EtcdKeys.wrap(own.key())).setRev(own.created()).setLease(own.lease());
           call.answer(

@@ -101,6 +101,10 @@ final class EndpointMetrics {
         "apexkv_etcd_call_memory_bytes",
         "The used part of --call-memory.",
         served.memory::usedBytes);
+    gauge(
+        "apexkv_etcd_unsent_bytes",
+        "Responses of streams that wait for slow clients.",
+        served.sendBuffers::usedBytes);
     gauge("apexkv_etcd_waiting_calls", "Calls that wait for memory.", served.memory::waitingCalls);
     keyspaceGauge(
         "etcd_mvcc_db_total_size_in_bytes", "The size of all kept versions.", HistoryStatus::bytes);

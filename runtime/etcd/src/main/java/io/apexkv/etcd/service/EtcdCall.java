@@ -33,11 +33,11 @@ final class EtcdCall<R> {
   private static final int OVERHEAD_BYTES = 1024;
 
   final EtcdCaller caller;
+  final SendBufferBudget.Buffer unsent;
 
   // Callbacks that the service may set.
   Runnable onReady = () -> {};
   Runnable onHalfClose = () -> {};
-  Runnable onCancel = () -> {};
 
   /**
    * Lets a long-lived call of one of etcd's users check what it still may do. Without this, the
@@ -45,7 +45,7 @@ final class EtcdCall<R> {
    */
   @Nullable Consumer<CallerAuthorizer> onAccessChange;
 
-  /** Gets the final status, for metrics. */
+  /** Gets the final status. */
   Consumer<Status> onEnd = _ -> {};
 
   private final ServiceContext served;
@@ -75,6 +75,7 @@ final class EtcdCall<R> {
     this.caller = caller;
     this.replies = replies;
     memory = served.memory.new Account();
+    unsent = served.sendBuffers.new Buffer(() -> run(this::resume), replies::abort);
   }
 
   int maxRequestBytes() {
@@ -131,7 +132,11 @@ final class EtcdCall<R> {
     EtcdErrors.requireNone(served.rejection(caller.needsLeader()));
     EtcdErrors.require(outlastsOutages || served.knowsUsers(), EtcdErrors.NO_CLUSTER);
 
-    reserve(OVERHEAD_BYTES);
+    reserve(overheadBytes());
+  }
+
+  private int overheadBytes() {
+    return OVERHEAD_BYTES + caller.token().length() + caller.url().length();
   }
 
   /**
@@ -182,7 +187,7 @@ final class EtcdCall<R> {
 
   /** Releases the memory of read results that a long-lived call has discarded. */
   void releaseAnswers() {
-    release(Math.max(0, reservedBytes() - OVERHEAD_BYTES));
+    release(Math.max(0, reservedBytes() - overheadBytes()));
   }
 
   /** The keyspace, with the caller's permissions. Reads never complete once the call has ended. */
@@ -220,11 +225,6 @@ final class EtcdCall<R> {
     restart = work;
     bytesBeforeReads = reservedBytes();
     work.run();
-  }
-
-  /** Like {@link #keyspace}, for cleanup after the call has ended. */
-  HistoryCalls keyspaceForCleanup() {
-    return new HistoryCalls(this::submit, served.keyspace());
   }
 
   private void submit(ClientRequest request, Completion completion) {
@@ -399,7 +399,12 @@ final class EtcdCall<R> {
   }
 
   boolean isReady() {
-    return !hasEnded && replies.isReady();
+    return !hasEnded && replies.isReady() && unsent.accepts(/* isSmall= */ false);
+  }
+
+  /** Like {@link #isReady}, but other calls' responses never hold up a lease renewal. */
+  boolean takesRequests() {
+    return !hasEnded && replies.isReady() && unsent.accepts(/* isSmall= */ true);
   }
 
   void askForRequest() {
@@ -441,9 +446,7 @@ final class EtcdCall<R> {
 
   void close() {
     release(reservedBytes());
-    if (markEnded(Status.CANCELLED)) {
-      onCancel.run();
-    }
+    var _ = markEnded(Status.CANCELLED);
   }
 
   /** False if it had ended before. */
@@ -453,6 +456,7 @@ final class EtcdCall<R> {
     }
     hasEnded = true;
     memory.dropGrant();
+    unsent.close();
     onEnd.accept(status);
     served.forget(this);
     if (stream != null) {

@@ -107,9 +107,10 @@ public final class EtcdServices {
     add(LeaseGrpc.getLeaseTimeToLiveMethod(), LeaseService::timeToLive);
     add(ProtocolExtensions.LEASES, LeaseService::list);
     addStream(LeaseGrpc.getLeaseKeepAliveMethod(), call -> new KeepAliveCall(call)::take);
-    add(LockGrpc.getLockMethod(), ElectionService::lock);
+    ElectionService elections = new ElectionService(served);
+    add(LockGrpc.getLockMethod(), elections::lock);
     add(LockGrpc.getUnlockMethod(), ElectionService::unlock);
-    add(ElectionGrpc.getCampaignMethod(), ElectionService::campaign);
+    add(ElectionGrpc.getCampaignMethod(), elections::campaign);
     add(ElectionGrpc.getProclaimMethod(), ElectionService::proclaim);
     add(ElectionGrpc.getLeaderMethod(), ElectionService::leader);
     add(ElectionGrpc.getObserveMethod(), ObserveCall::begin);

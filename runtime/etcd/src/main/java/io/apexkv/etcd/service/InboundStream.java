@@ -9,6 +9,9 @@ import java.util.function.Consumer;
 /** The inbound side of an etcd RPC. A transport may call it from any thread, but serially. */
 public final class InboundStream<Q extends Message> implements AutoCloseable {
 
+  /** The memory of a queued write, in addition to its bytes. */
+  public static final int WRITE_OVERHEAD_BYTES = 512;
+
   private final EtcdCall<?> call;
   private final MethodDescriptor<Q, ?> method;
 
@@ -58,6 +61,16 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
   /** Queues an action of the transport on the services' thread. */
   public void later(Runnable action) {
     call.later(action);
+  }
+
+  /** Reports bytes of a stream's replies that the transport holds, with their overhead. */
+  public void buffered(long bytes) {
+    call.enter(() -> call.unsent.add(bytes));
+  }
+
+  /** Reports that {@link #buffered} bytes are written or dropped; 0 for a part of a reply. */
+  public void drained(long bytes) {
+    call.later(() -> call.unsent.add(-bytes));
   }
 
   /** Signals that the transport is writable again. */

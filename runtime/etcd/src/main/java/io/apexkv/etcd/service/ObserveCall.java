@@ -39,7 +39,14 @@ final class ObserveCall implements HubWatch.Listener {
     isWatching = false;
     RangeQuery query = RangeQuery.of(candidates).at(revision);
     Consumer<RangeResult> next =
-        found -> follow(found, revision == 0 ? found.revision() : revision);
+        found -> {
+          call.releaseAnswers();
+          if (call.isReady()) {
+            follow(found, revision == 0 ? found.revision() : revision);
+          } else {
+            call.whenReady(() -> readLeaderAt(revision));
+          }
+        };
     Consumer<HistoryFailure> otherwise =
         failure -> {
           if (failure.reason() == HistoryFailure.Reason.COMPACTED) {
@@ -53,7 +60,6 @@ final class ObserveCall implements HubWatch.Listener {
 
   private void follow(RangeResult found, long revision) {
     call.requireWatch(candidates);
-    call.releaseAnswers();
     Optional<KeyVersion> leader = ElectionService.oldest(found.versions());
     KeyInterval watched = leader.map(version -> KeyInterval.of(version.key())).orElse(candidates);
     hasLeader = leader.isPresent();

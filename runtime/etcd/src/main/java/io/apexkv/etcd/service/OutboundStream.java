@@ -31,6 +31,14 @@ public interface OutboundStream<R> {
     throw new UnsupportedOperationException("this transport takes only whole replies");
   }
 
+  /**
+   * Drops the unwritten replies and closes the call, in a way that makes the client retry. Only a
+   * transport that calls {@link InboundStream#buffered} needs it.
+   */
+  default void abort() {
+    throw new UnsupportedOperationException("this transport buffers no replies");
+  }
+
   /** Called last, unless the transport has already closed the call. */
   void end(Status status);
 }

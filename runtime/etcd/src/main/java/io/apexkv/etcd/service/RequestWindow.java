@@ -30,7 +30,7 @@ final class RequestWindow {
   }
 
   private void askIfFree() {
-    if (!hasAsked && inFlight < MAX_IN_FLIGHT && call.isReady()) {
+    if (!hasAsked && inFlight < MAX_IN_FLIGHT && call.takesRequests()) {
       hasAsked = true;
       call.later(call::askForRequest); // the transport may deliver synchronously
     }

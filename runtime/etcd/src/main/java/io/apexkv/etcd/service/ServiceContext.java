@@ -1,5 +1,8 @@
 package io.apexkv.etcd.service;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.protobuf.ByteString;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
@@ -48,8 +51,12 @@ final class ServiceContext {
   final Scheduler scheduler;
   final LeaderTimeouts timeouts;
   final CallMemoryBudget memory;
+  final SendBufferBudget sendBuffers;
   final MemberDirectory members;
   final AuthSettings auth;
+
+  /** The key of each call that waits for a lock or an election. */
+  final Multiset<ByteString> candidateKeys = HashMultiset.create();
 
   /** Null for a separate endpoint. */
   final @Nullable LocalMember local;
@@ -104,6 +111,7 @@ final class ServiceContext {
     timeouts = link.timeouts();
     this.scheduler = scheduler;
     memory = new CallMemoryBudget(settings.memoryBytes(), this::later);
+    sendBuffers = new SendBufferBudget(2 * settings.memoryBytes());
     hubSettings =
         new WatchHub.Settings(
             WAIT_MILLIS,
@@ -316,6 +324,7 @@ final class ServiceContext {
       serializableReads.tick(silentTicks >= STALE_READ_TICKS);
     }
     memory.tick();
+    sendBuffers.tick();
     hub.tick();
     writeThrottle.tick();
     compactor.tick();

@@ -21,12 +21,6 @@ final class WatchCall {
   /** The id in a refusal, and in progress for all watches. */
   private static final long NO_WATCH = -1;
 
-  /**
-   * The memory charged per stream. A stalled stream may buffer eight times as much off-heap, and
-   * the call budget is an eighth of the off-heap limit. So all streams may stall at once.
-   */
-  private static final int STREAM_BYTES = 64 << 10;
-
   /** The memory charged per watch, in addition to its keys. */
   private static final int WATCH_BYTES = 256;
 
@@ -42,7 +36,6 @@ final class WatchCall {
   WatchCall(EtcdCall<WatchResponse> call, WatchEventCache events) {
     this.call = call;
     this.events = events;
-    call.reserve(STREAM_BYTES);
     call.onAccessChange = this::cancelForbidden;
     window = new RequestWindow(call);
     stream = call.openStream(revision -> call.send(reply(NO_WATCH, revision).build()));
