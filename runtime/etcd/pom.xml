@@ -126,6 +126,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.apexkv</groupId>
+          <artifactId>apexkv-junit</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-nop</artifactId>
           <scope>test</scope>

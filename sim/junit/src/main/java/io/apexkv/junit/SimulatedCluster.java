@@ -379,6 +379,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return standIn.asked(chronicle.noted(client, request, completion));
   }
 
+  World world() {
+    return world;
+  }
+
   StandIn standIn() {
     return standIn;
   }

@@ -1,0 +1,178 @@
+package io.apexkv.etcd.sim;
+
+import static io.apexkv.etcd.sim.Simulation.bytes;
+
+import com.google.protobuf.Message;
+import io.apexkv.etcd.service.EtcdCaller;
+import io.etcd.jetcd.api.AuthEnableRequest;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthRoleAddRequest;
+import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
+import io.etcd.jetcd.api.AuthRoleRevokePermissionRequest;
+import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.Permission;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.grpc.MethodDescriptor;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A user that reads and watches, while root revokes and grants its permission. Each value records
+ * when it was written, and the user must get no value from a time when its endpoint had to know of
+ * the revocation.
+ */
+final class Guests implements Workload {
+
+  static final String PREFIX = "guest/";
+  static final EtcdCaller GUEST = new EtcdCaller("CN=guest", "", false, "");
+
+  private static final String KEY = PREFIX + "news";
+  private static final long NEVER = Long.MAX_VALUE / 2;
+
+  /** An endpoint applies a polled table at its next tick. */
+  private static final long SLACK_MILLIS = 300;
+
+  private final Simulation sim;
+  private long revokedAt = NEVER;
+  private long revokedVersion;
+
+  /** When each endpoint was first seen to run with the revocation. */
+  private final long[] knownAt = new long[Simulation.ENDPOINTS];
+
+  private long lastEventAt;
+
+  /** Enables authentication. */
+  Guests(Simulation sim) {
+    this.sim = sim;
+    for (String name : List.of("root", "guest")) {
+      sim.ask(AuthGrpc.getUserAddMethod(), AuthUserAddRequest.newBuilder().setName(name).build());
+      sim.ask(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
+      sim.ask(
+          AuthGrpc.getUserGrantRoleMethod(),
+          AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
+    }
+    sim.ask(AuthGrpc.getRoleGrantPermissionMethod(), permission("other/"));
+    sim.ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+    grant();
+    write();
+    for (int number = 0; number < Simulation.ENDPOINTS; number++) {
+      watch(number);
+    }
+  }
+
+  private static AuthRoleGrantPermissionRequest permission(String prefix) {
+    return AuthRoleGrantPermissionRequest.newBuilder()
+        .setName("guest")
+        .setPerm(
+            Permission.newBuilder()
+                .setPermType(Permission.Type.READWRITE)
+                .setKey(bytes(prefix))
+                .setRangeEnd(bytes(prefix.replace('/', '0'))))
+        .build();
+  }
+
+  private void grant() {
+    revokedAt = NEVER;
+    change(
+        AuthGrpc.getRoleGrantPermissionMethod(),
+        permission(PREFIX),
+        () -> sim.after(sim.random.nextInt(8_000), this::revoke));
+  }
+
+  private void revoke() {
+    if (sim.isEnding) {
+      return;
+    }
+    Permission granted = permission(PREFIX).getPerm();
+    change(
+        AuthGrpc.getRoleRevokePermissionMethod(),
+        AuthRoleRevokePermissionRequest.newBuilder()
+            .setRole("guest")
+            .setKey(granted.getKey())
+            .setRangeEnd(granted.getRangeEnd())
+            .build(),
+        () -> {
+          revokedAt = sim.now();
+          revokedVersion = sim.usersVersion;
+          Arrays.fill(knownAt, NEVER);
+          sim.after(sim.random.nextInt(20_000), this::grant);
+        });
+  }
+
+  /** Waits for each attempt's end, so that no earlier change is applied after a later one. */
+  private <Q extends Message, R extends Message> void change(
+      MethodDescriptor<Q, R> method, Q request, Runnable then) {
+    long before = sim.usersVersion;
+    sim.call(method, Simulation.ROOT, request).onEnd =
+        _ ->
+            sim.within(100, sim.usersVersion > before ? then : () -> change(method, request, then));
+  }
+
+  private void write() {
+    for (SimulatedEndpoint endpoint : sim.endpoints) {
+      if (endpoint.leaderStatus().usersVersion() >= revokedVersion) {
+        endpoint.execute(
+            () -> knownAt[endpoint.number] = Math.min(knownAt[endpoint.number], sim.now()));
+      }
+    }
+    var _ = sim.call(KVGrpc.getPutMethod(), Simulation.ROOT, Watchers.put(KEY, "" + sim.now()));
+    if (sim.oneIn(3)) {
+      read();
+    }
+    sim.after(sim.random.nextInt(600), this::write);
+  }
+
+  /** A read is authorized when it starts, so only the value before that counts. */
+  private void read() {
+    long sentAt = sim.now();
+    var request = RangeRequest.newBuilder().setKey(bytes(KEY)).build();
+    var call = sim.call(KVGrpc.getRangeMethod(), GUEST, request);
+    call.onSend = _ -> checkAllowed(call.endpoint, sentAt, /* mayBeStale= */ false);
+  }
+
+  private void watch(int number) {
+    SimulatedEndpoint endpoint = sim.endpoints.get(number);
+    var call = endpoint.call(WatchGrpc.getWatchMethod(), GUEST, Watchers.create(KEY, 0));
+    call.onSend =
+        reply ->
+            reply
+                .getEventsList()
+                .forEach(
+                    event -> {
+                      lastEventAt = sim.now();
+                      checkAllowed(endpoint, timeOf(event.getKv()), endpoint.allowsStaleReads());
+                    });
+    call.onReply =
+        reply -> {
+          if (reply.getCanceled()) {
+            call.cancel();
+          }
+        };
+    call.onEnd = _ -> sim.after(sim.random.nextInt(1_000), () -> watch(number));
+  }
+
+  private static long timeOf(KeyValue version) {
+    return Long.parseLong(version.getValue().toStringUtf8());
+  }
+
+  /**
+   * @param mayBeStale whether the endpoint serves this with its last known permissions, however old
+   */
+  private void checkAllowed(SimulatedEndpoint endpoint, long time, boolean mayBeStale) {
+    long limit = mayBeStale ? NEVER : revokedAt + sim.timeouts.users().toMillis();
+    sim.check(
+        revokedAt == NEVER || time <= Math.min(limit, knownAt[endpoint.number]) + SLACK_MILLIS,
+        "revocation",
+        "endpoint " + endpoint.number + " serves data of " + time + ", revoked at " + revokedAt);
+  }
+
+  @Override
+  public void finish() {
+    long start = sim.now();
+    sim.await("granted-watch-progress", () -> lastEventAt > start);
+  }
+}

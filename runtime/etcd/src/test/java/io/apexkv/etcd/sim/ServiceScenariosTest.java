@@ -1,0 +1,164 @@
+package io.apexkv.etcd.sim;
+
+import static io.apexkv.etcd.sim.Simulation.ROOT;
+import static io.apexkv.etcd.sim.Simulation.ROOT_NEEDING_LEADER;
+import static io.apexkv.etcd.sim.Simulation.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.StringValue;
+import io.apexkv.etcd.service.ProtocolExtensions;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrantResponse;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.lock.LockGrpc;
+import io.etcd.jetcd.api.lock.LockRequest;
+import io.etcd.jetcd.api.lock.UnlockRequest;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Single stories of the etcd services, whose timing is exact in the simulator. */
+class ServiceScenariosTest {
+
+  private static final int MIB = 1 << 20;
+
+  @ParameterizedTest
+  @CsvSource({"100, 3000, 3000, 2", "1000, 3000, 4000, 2", "4000, 8000, 16000, 6"})
+  void limitsFollowTheElectionTimeout(long election, long probes, long streams, long leaseSeconds) {
+    Simulation sim = new Simulation(1, Duration.ofMillis(election), MIB);
+    assertEquals(leaseSeconds, grant(sim, 0, 1).getTTL());
+    var watch =
+        sim.endpoints
+            .getFirst()
+            .call(WatchGrpc.getWatchMethod(), ROOT_NEEDING_LEADER, Watchers.create("a", 0));
+    sim.run(1_000);
+    long start = sim.now();
+    sim.cluster.pause(1, 2, 3);
+
+    sim.run(probes - 700);
+    assertTrue(isHealthy(sim));
+    sim.run(start + streams - 600 - sim.now());
+    assertTrue(watch.isOpen());
+    sim.run(1_000);
+    assertFalse(isHealthy(sim));
+    assertEquals("etcdserver: no leader", watch.status.getDescription());
+  }
+
+  private static boolean isHealthy(Simulation sim) {
+    return sim.ask(ProtocolExtensions.HEALTH, StringValue.of("")).getValue() == 1;
+  }
+
+  private static LeaseGrantResponse grant(Simulation sim, long id, long seconds) {
+    var request = LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
+    return sim.ask(LeaseGrpc.getLeaseGrantMethod(), request);
+  }
+
+  @Test
+  void stalledWatchersAreBoundedAndOthersGetEveryEvent() {
+    Simulation sim = new Simulation(1, Duration.ofMillis(150), MIB);
+    SimulatedEndpoint endpoint = sim.endpoints.getFirst();
+    var watch = Watchers.create("a", 0);
+    var calls =
+        Stream.generate(() -> endpoint.call(WatchGrpc.getWatchMethod(), ROOT, watch))
+            .limit(200)
+            .toList();
+    sim.run(1_000);
+    List<Long> seen = new ArrayList<>();
+    calls.getLast().onReply =
+        reply -> reply.getEventsList().forEach(event -> seen.add(event.getKv().getVersion()));
+    for (var call : calls) {
+      call.onSend = _ -> assertTrue(endpoint.unsentBytes < 3 * MIB, "" + endpoint.unsentBytes);
+    }
+    calls.subList(0, 199).forEach(call -> call.stall(600_000));
+
+    for (int i = 0; i < 4; i++) {
+      sim.ask(KVGrpc.getPutMethod(), Watchers.put("a", "x".repeat(40_000)));
+    }
+    sim.await("watch-progress", () -> seen.size() >= 4);
+    assertEquals(List.of(1L, 2L, 3L, 4L), seen);
+    assertEquals(Status.UNAVAILABLE, calls.getFirst().status);
+  }
+
+  /** Lease 1 holds the lock. */
+  private static Simulation withHeldLock() {
+    Simulation sim = new Simulation(1);
+    for (long lease = 1; lease <= 3; lease++) {
+      grant(sim, lease, 3600);
+    }
+    assertEquals(Status.OK, lock(sim, 0, 1).status);
+    return sim;
+  }
+
+  private static SimulatedCall<?, ?> lock(Simulation sim, int endpoint, long lease) {
+    var request = LockRequest.newBuilder().setName(bytes("door")).setLease(lease).build();
+    var call = sim.endpoints.get(endpoint).call(LockGrpc.getLockMethod(), ROOT, request);
+    sim.run(100);
+    return call;
+  }
+
+  private static void unlock(Simulation sim, long lease) {
+    var request = UnlockRequest.newBuilder().setKey(bytes("door/" + lease)).build();
+    sim.ask(LockGrpc.getUnlockMethod(), request);
+    sim.run(100);
+  }
+
+  @Test
+  void aLateCancellationDoesNotFailTheRetryAtAnotherEndpoint() {
+    Simulation sim = withHeldLock();
+    var first = lock(sim, 0, 2);
+    var retry = lock(sim, 1, 2);
+    sim.endpoints.get(1).pause(1_000); // it sees the withdrawal only after the release
+    first.cancel();
+    sim.run(100);
+    unlock(sim, 1);
+    sim.run(2_000);
+    assertEquals(Status.OK, retry.status);
+  }
+
+  @Test
+  void aCancelledCallLeavesThePlaceToAnotherWithItsLease() {
+    Simulation sim = withHeldLock();
+    var patient = lock(sim, 0, 2);
+    var later = lock(sim, 0, 3);
+    lock(sim, 0, 2).cancel();
+    sim.run(100);
+    unlock(sim, 1);
+    assertEquals(Status.OK, patient.status);
+    assertTrue(later.isOpen());
+  }
+
+  @Test
+  void anAbandonedCallDoesNotTakeTheLockAgainAfterItsRelease() {
+    Simulation sim = withHeldLock();
+    var abandoned = lock(sim, 0, 2);
+    var retry = lock(sim, 1, 2);
+    sim.endpoints.getFirst().pause(20_000);
+    unlock(sim, 1);
+    assertEquals(Status.OK, retry.status);
+    unlock(sim, 2);
+    sim.run(21_000);
+    assertEquals("mutex: session is expired", abandoned.status.getDescription());
+    assertNull(sim.audit.get("door/2"));
+  }
+
+  @Test
+  void aCallThatIsCancelledDuringAnOutageWithdrawsAfterIt() {
+    Simulation sim = withHeldLock();
+    var call = lock(sim, 0, 2);
+    sim.endpoints.getFirst().isolate();
+    call.cancel();
+    sim.run(20_000);
+    sim.cluster.heal();
+    sim.await("failed-call-withdraws", () -> sim.audit.get("door/2") == null);
+  }
+}

@@ -1,0 +1,251 @@
+package io.apexkv.etcd.sim;
+
+import com.google.protobuf.Message;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.SubmittedRequest;
+import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.etcd.link.ClusterAccess;
+import io.apexkv.etcd.link.LeaderStatus;
+import io.apexkv.etcd.link.LeaderTimeouts;
+import io.apexkv.etcd.link.MemberDirectory;
+import io.apexkv.etcd.service.AuthSettings;
+import io.apexkv.etcd.service.EtcdCaller;
+import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.etcd.service.Retention;
+import io.apexkv.etcd.service.Scheduler;
+import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.sim.client.CoreDriver;
+import io.apexkv.sim.network.Reach;
+import io.apexkv.sim.world.World;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+
+/**
+ * One process of an endpoint, until it is killed. Like the real link, it has separate clients for
+ * values, other writes, reads, watches and polls, so their requests overtake each other.
+ */
+final class SimulatedEndpoint implements Scheduler, ClusterAccess {
+
+  private static final int CLIENTS = 5;
+
+  /** A client of the nodes, with a thread that may be paused. */
+  private record Client(CoreDriver core, OrderedQueue thread) implements HistorySender {
+    @Override
+    public void submit(ClientRequest request, Completion completion) {
+      thread.add(
+          () -> core.submit(request, outcome -> thread.add(() -> completion.completed(outcome))));
+    }
+  }
+
+  final int number;
+  final EtcdServices services;
+  final Set<SimulatedCall<?, ?>> calls = new LinkedHashSet<>();
+  final OrderedQueue thread;
+
+  /** The bytes that its calls' transports hold. */
+  long unsentBytes;
+
+  boolean isKilled;
+
+  private final Simulation sim;
+  private final List<Client> clients = new ArrayList<>();
+  private LeaderStatus status;
+
+  SimulatedEndpoint(Simulation sim, int number) {
+    this.sim = sim;
+    this.number = number;
+    thread = new OrderedQueue(sim, 100_000);
+    for (int i = 0; i < CLIENTS; i++) {
+      clients.add(new Client(sim.newClient(number * CLIENTS + i), new OrderedQueue(sim, 100_000)));
+    }
+    status = currentStatus();
+    var settings =
+        new EtcdServices.Settings(
+            List.of(),
+            Duration.ofSeconds(1),
+            sim.memoryBytes,
+            Retention.UNLIMITED,
+            allowsStaleReads(),
+            EtcdServices.DEFAULT_MAX_TXN_OPS,
+            new AuthSettings(isStrict(), 4, Duration.ZERO));
+    services =
+        new EtcdServices(
+            this,
+            this,
+            settings,
+            new MemberDirectory(this),
+            null,
+            (_, _, _) -> {
+              throw new UnsupportedOperationException("snapshots are not simulated");
+            });
+    poll();
+  }
+
+  boolean isStrict() {
+    return number == 0;
+  }
+
+  boolean allowsStaleReads() {
+    return number == 2;
+  }
+
+  <Q extends Message, R extends Message> SimulatedCall<Q, R> call(
+      MethodDescriptor<Q, R> method, EtcdCaller caller, Q request) {
+    return new SimulatedCall<>(sim, this, method, caller, request);
+  }
+
+  void kill() {
+    isKilled = true;
+    thread.close();
+    for (Client client : clients) {
+      client.thread.close();
+      client.core.close();
+    }
+    List.copyOf(calls).forEach(call -> call.disconnect(Status.UNAVAILABLE));
+  }
+
+  void pauseOneClient(long millis) {
+    clients.get(sim.random.nextInt(CLIENTS)).thread.pause(millis);
+  }
+
+  void pause(long millis) {
+    thread.pause(millis);
+    clients.forEach(client -> client.thread.pause(millis));
+  }
+
+  void loseNextAnswers() {
+    for (Client client : clients) {
+      int[] left = {1};
+      client.core.loseAnswersIf(_ -> left[0]-- > 0);
+    }
+  }
+
+  /** Partitions the endpoint from all nodes. */
+  void isolate() {
+    for (int client = number * CLIENTS; client < (number + 1) * CLIENTS; client++) {
+      for (int node = 1; node <= Simulation.NODES; node++) {
+        sim.world.operator().cut(Reach.client(client), Reach.node(node));
+        sim.world.operator().cut(Reach.node(node), Reach.client(client));
+      }
+    }
+  }
+
+  /** A linearizable read proves a leader, and confirms the users from before that read. */
+  private void poll() {
+    LeaderStatus next = currentStatus();
+    new HistoryCalls(clients.get(4), sim.keyspace)
+        .status(
+            HistoryCallback.of(
+                _ -> {
+                  status = next;
+                  sim.after(200, this::poll);
+                },
+                _ -> sim.after(200, this::poll)));
+  }
+
+  private LeaderStatus currentStatus() {
+    return new LeaderStatus(
+        nanoTime(),
+        1,
+        1,
+        0,
+        0,
+        sim.users,
+        sim.usersVersion,
+        Compatibility.PROGRAM_LEVEL,
+        List.of());
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    thread.add(task);
+  }
+
+  @Override
+  public void executeLarge(Runnable task) {
+    execute(task);
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable task) {
+    sim.world.after(delay.toNanos(), () -> execute(task));
+  }
+
+  @Override
+  public boolean isOwnThread() {
+    return thread.isRunning();
+  }
+
+  @Override
+  public long nanoTime() {
+    return sim.world.nowNanos();
+  }
+
+  @Override
+  public Executor newWorker(String name) {
+    OrderedQueue worker = new OrderedQueue(sim, 50_000_000);
+    return task -> worker.add(() -> execute(task));
+  }
+
+  @Override
+  public void submit(ClientRequest request, Completion completion) {
+    clients
+        .get(request.storesHistory() ? 0 : request.isWrite() ? 1 : 2)
+        .submit(request, completion);
+  }
+
+  @Override
+  public void submitAll(List<SubmittedRequest> all) {
+    all.forEach(each -> submit(each.request(), each.completion()));
+  }
+
+  @Override
+  public HistorySender watchSender() {
+    return clients.get(3);
+  }
+
+  @Override
+  public LeaderStatus leaderStatus() {
+    return status;
+  }
+
+  @Override
+  public LeaderTimeouts timeouts() {
+    return sim.timeouts;
+  }
+
+  @Override
+  public int keyspace() {
+    return sim.keyspace;
+  }
+
+  @Override
+  public String lastResponder() {
+    return World.address(1 + number);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> changeUsers(UnaryOperator<UserTable> change, Executor worker) {
+    CompletableFuture<Boolean> polled = new CompletableFuture<>();
+    return CompletableFuture.runAsync(
+            () -> {
+              sim.users = change.apply(sim.users);
+              sim.usersVersion++;
+              schedule(Duration.ofMillis(600), () -> polled.complete(true));
+            },
+            worker)
+        .thenCompose(_ -> polled);
+  }
+}

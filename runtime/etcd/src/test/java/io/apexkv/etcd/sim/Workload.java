@@ -1,0 +1,8 @@
+package io.apexkv.etcd.sim;
+
+/** Clients that start in the constructor, and check replies as they arrive. */
+interface Workload {
+
+  /** Runs the clients to their end, without faults, and makes the final checks. */
+  void finish();
+}
