@@ -22,6 +22,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -198,6 +199,11 @@ class ClientPortTest {
       }
       assertTrue(metric("apexkv_etcd_call_memory_bytes") < 200 * 2048);
     }
+  }
+
+  @Test
+  void theEndpointKnowsTheElectionTimeout() {
+    assertEquals(Duration.ofMillis(400), own.link.timeouts().election(), "that of RunningNode");
   }
 
   @Test
