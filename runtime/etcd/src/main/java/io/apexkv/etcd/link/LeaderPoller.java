@@ -37,7 +37,6 @@ final class LeaderPoller implements AutoCloseable {
   private @Nullable ToldIdentity identity;
 
   private UserReport newest = NO_USERS;
-  private long answers;
   private int level;
 
   /**
@@ -99,6 +98,7 @@ final class LeaderPoller implements AutoCloseable {
     if (group.leader() == 0 || (group.leader() != description.node() && !reachesLeader())) {
       throw new IOException("the node knows no leader");
     }
+    long askedNanos = System.nanoTime();
     UserReport report = nodes.connection().users();
     // A node that has not loaded its users yet reports unrestricted access.
     if (report.version() == 0 && !report.isKept()) {
@@ -115,7 +115,7 @@ final class LeaderPoller implements AutoCloseable {
     nodes.useMembers(description);
     long cluster = clusterOf(description);
     return new LeaderStatus(
-        ++answers,
+        askedNanos,
         cluster,
         group.term(),
         group.commit(),

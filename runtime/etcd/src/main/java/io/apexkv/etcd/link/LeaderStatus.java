@@ -6,14 +6,14 @@ import java.util.List;
 /**
  * The Raft state and user table reported by the leader of the keyspaces with history.
  *
- * @param serial increases with each response
+ * @param askedNanos when the users were requested, by the clock of the services
  * @param cluster a positive hash of the cluster id
  * @param index the commit index
  * @param level the cluster's level
  * @param nodes the addresses of the seeds and of all servers
  */
 public record LeaderStatus(
-    long serial,
+    long askedNanos,
     long cluster,
     long term,
     long index,

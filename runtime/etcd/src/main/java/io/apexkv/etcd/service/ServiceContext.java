@@ -79,6 +79,7 @@ final class ServiceContext {
 
   private final ClusterAccess link;
   private final Retention retention;
+  private final long usersTimeoutNanos;
   final int maxRequestBytes;
   private final WatchHub.Settings hubSettings;
   private LeaderStatus leaderStatus;
@@ -109,6 +110,7 @@ final class ServiceContext {
     maxRequestBytes = settings.maxRequestBytes();
     this.link = link;
     timeouts = link.timeouts();
+    usersTimeoutNanos = timeouts.users().toNanos();
     this.scheduler = scheduler;
     memory = new CallMemoryBudget(settings.memoryBytes(), this::later);
     sendBuffers = new SendBufferBudget(2 * settings.memoryBytes());
@@ -195,8 +197,9 @@ final class ServiceContext {
     return silentTicks < ticksOf(timeouts.leader());
   }
 
+  /** By the clock, because no tick passes while the process is paused. */
   boolean knowsUsers() {
-    return silentTicks < ticksOf(timeouts.users());
+    return scheduler.nanoTime() - leaderStatus.askedNanos() < usersTimeoutNanos;
   }
 
   private static int ticksOf(Duration time) {
@@ -301,7 +304,7 @@ final class ServiceContext {
     scheduler.schedule(TICK, this::tick); // first, so that an exception does not end the ticks
     LeaderStatus before = leaderStatus;
     leaderStatus = link.leaderStatus();
-    silentTicks = leaderStatus.serial() == before.serial() ? silentTicks + 1 : 0;
+    silentTicks = leaderStatus.askedNanos() == before.askedNanos() ? silentTicks + 1 : 0;
     leaderChanges += leaderStatus.term() == before.term() ? 0 : 1;
     if (link.keyspace() != keyspace) {
       List.copyOf(longLivedCalls.keySet()).forEach(call -> call.end(EtcdErrors.NO_KEYSPACE));

@@ -114,10 +114,12 @@ final class Guests implements Workload {
 
   private void write() {
     for (SimulatedEndpoint endpoint : sim.endpoints) {
-      if (endpoint.leaderStatus().usersVersion() >= revokedVersion) {
-        endpoint.execute(
-            () -> knownAt[endpoint.number] = Math.min(knownAt[endpoint.number], sim.now()));
-      }
+      endpoint.execute(
+          () -> {
+            if (endpoint.leaderStatus().usersVersion() >= revokedVersion) {
+              knownAt[endpoint.number] = Math.min(knownAt[endpoint.number], sim.now());
+            }
+          });
     }
     var _ = sim.call(KVGrpc.getPutMethod(), Simulation.ROOT, Watchers.put(KEY, "" + sim.now()));
     if (sim.oneIn(3)) {

@@ -89,6 +89,17 @@ class ServiceScenariosTest {
     assertEquals(Status.UNAVAILABLE, calls.getFirst().status);
   }
 
+  @Test
+  void aPausedEndpointDoesNotTrustItsOldUsers() {
+    Simulation sim = new Simulation(1);
+    SimulatedEndpoint endpoint = sim.endpoints.getFirst();
+    endpoint.pause(11_000);
+    sim.run(10_900);
+    var call = endpoint.call(KVGrpc.getPutMethod(), ROOT, Watchers.put("a", ""));
+    sim.run(2_000);
+    assertEquals(Status.Code.UNAVAILABLE, call.status.getCode());
+  }
+
   /** Lease 1 holds the lock. */
   private static Simulation withHeldLock() {
     Simulation sim = new Simulation(1);
