@@ -103,7 +103,7 @@ part_members() {
   echo "   [$SECONDS s] without a quorum"
   stop "${pids[2]}"
   same 'a serializable read' red "$(at 3 get colour --consistency s --print-value-only)"
-  await prints '{"health":"false"}' curl -s "$(metrics_url 3)/health"
+  await prints '{"health":"false","reason":"RAFT NO LEADER"}' curl -s "$(metrics_url 3)/health"
   refused 'no leader' at 3 endpoint status
   same 'the members' 'm2 m3' "$(names 3)"
   start_member 2
@@ -148,7 +148,7 @@ part_pair() {
   echo "   [$SECONDS s] a write needs both members"
   kill -STOP "${pids[7]}"
   if at 6 put voter paused; then fail 'one member has acknowledged a write'; fi
-  await prints '{"health":"false"}' curl -s "$(metrics_url 6)/health"
+  await prints '{"health":"false","reason":"RAFT NO LEADER"}' curl -s "$(metrics_url 6)/health"
   # Unlike etcdctl, this client does not ask for a leader.
   refused '"value":"cmVk"' curl -sN --max-time 5 --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" \
     "$(client_url 6)/v3/watch" -d '{"create_request":{"key":"Y29sb3Vy","start_revision":1}}'

@@ -108,7 +108,8 @@ public final class ClusterRequests implements CommandHandler {
   }
 
   private void transferLeader(Request request, ByteBuffer frame, int offset, int length) {
-    long node = length == PAYLOAD + 16 ? frame.getLong(offset + PAYLOAD + 8) : -1;
+    boolean isUrgent = length == PAYLOAD + 24 && frame.getLong(offset + PAYLOAD + 16) == 1;
+    long node = length == PAYLOAD + 16 || isUrgent ? frame.getLong(offset + PAYLOAD + 8) : -1;
     if (node < 0 || node > Integer.MAX_VALUE) {
       answers.error(
           request, "MALFORMED: TRANSFER_LEADER has a payload of 16 bytes: group, and a node or 0");
@@ -117,7 +118,8 @@ public final class ClusterRequests implements CommandHandler {
     GroupService group = routes.leadNamed(request, false, frame, offset, length);
     if (group != null
         && !answers.refuses(
-            request, group.raft().leadershipTransfer().ask(clock.nowNanos(), (int) node))) {
+            request,
+            group.raft().leadershipTransfer().ask(clock.nowNanos(), (int) node, isUrgent))) {
       group.raft().visitAgain();
       answers.empty(request, ClientAnswer.OK);
     }

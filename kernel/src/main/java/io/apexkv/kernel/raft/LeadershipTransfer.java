@@ -89,9 +89,10 @@ public final class LeadershipTransfer {
    * the group.
    *
    * @param node the next leader, or 0 for any follower
+   * @param isUrgent whether one election timeout after an election is enough
    * @return null, or the message of an error for the client
    */
-  public @Nullable String ask(long nowNanos, int node) {
+  public @Nullable String ask(long nowNanos, int node, boolean isUrgent) {
     if (node == replicas.self().node()) {
       return null;
     }
@@ -117,9 +118,10 @@ public final class LeadershipTransfer {
     if (!successors.isClose(wanted)) {
       return "BUSY: node " + node + " is too far behind";
     }
-    long restBeganNanos = Math.max(failedNanos, leadership.beganNanos());
+    long restBeganNanos = isUrgent ? failedNanos : Math.max(failedNanos, leadership.beganNanos());
     if (asked != null
         || target != null
+        || nowNanos < leadership.beganNanos() + timeoutNanos
         || nowNanos < restBeganNanos + CLIENT_REST_TIMEOUTS * timeoutNanos) {
       return "BUSY: the last election or hand-over was a moment ago";
     }

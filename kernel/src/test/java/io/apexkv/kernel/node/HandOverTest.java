@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** A leader hands over, as its clients see it. */
@@ -61,6 +62,25 @@ final class HandOverTest {
     assertServedAround(() -> transfer(operator, target.node), cluster.servers);
     assertEquals(target, cluster.elect(1));
     assertEquals(2, target.kernel.view(1).term());
+  }
+
+  @Test
+  void anUrgentRequestWaitsOnlyOneTimeoutAfterAnElection() {
+    assertEquals("OK", transfer(operator, target.node));
+    cluster.run(TIMEOUT_MILLIS / 2);
+    MiniClient next = new MiniClient(cluster, target, 9);
+    Supplier<String> urgent =
+        () ->
+            next.ask(
+                ClientCommand.TRANSFER_LEADER,
+                new MiniClient.Payload().u64(1).u64(third.node).u64(1));
+    assertTrue(urgent.get().contains("a moment ago"));
+
+    cluster.run(TIMEOUT_MILLIS);
+    assertTrue(transfer(next, third.node).contains("a moment ago"));
+    assertEquals("OK", urgent.get());
+    cluster.run(TIMEOUT_MILLIS);
+    assertEquals(third, cluster.elect(1));
   }
 
   @Test

@@ -105,7 +105,7 @@ class ReluctanceTest {
     TestNode node = elected(fresh(3));
     finish(node);
     answer(node, RoomLevel.SHORT);
-    String refusal = node.group(1).leadershipTransfer().ask(node.nowNanos, 2);
+    String refusal = node.group(1).leadershipTransfer().ask(node.nowNanos, 2, false);
     assertTrue(String.valueOf(refusal).startsWith("LOG_FULL"), refusal);
   }
 

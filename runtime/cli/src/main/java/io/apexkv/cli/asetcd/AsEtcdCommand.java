@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code apex as-etcd}, which a release also has as {@code bin/etcd}. */
 @Command(
     name = "as-etcd",
+    versionProvider = EtcdVersion.class,
     preprocessor = AsEtcdCommand.GoFlags.class,
     description = {
       "Runs one server with etcd's flags, in place of etcd.",

@@ -2,6 +2,7 @@ package io.apexkv.cli.server;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.PermissionErrors;
 import io.apexkv.admin.RangeText;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -533,6 +534,7 @@ public final class RefoundCommand extends RecoveryCommand {
         done.add(said.group());
       }
       lastRefusal = answer.code() == ClientAnswer.OK ? "" : answer.message();
+      PermissionErrors.throwIfDenied(lastRefusal);
     } catch (IOException failed) {
       lastRefusal = String.valueOf(failed.getMessage());
     }

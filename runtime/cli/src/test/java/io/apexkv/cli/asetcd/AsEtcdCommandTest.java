@@ -172,6 +172,11 @@ class AsEtcdCommandTest {
   }
 
   @Test
+  void theVersionHasEtcdsLine() {
+    ApexRun.apex("as-etcd", "--version").ended(0).printed("ApexKV ", "\netcd Version: 3.7.1\n");
+  }
+
+  @Test
   void theInitialClusterCountsOnlyAtTheFirstStart() throws IOException {
     List<String> first = prepare("--initial-cluster=default=http://localhost:2380,a=http://a:1");
     assertTrue(first.containsAll(List.of("--id=2", "--peers=a:1:1,localhost:2380:2")));

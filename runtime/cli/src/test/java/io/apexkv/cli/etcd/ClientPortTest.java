@@ -222,8 +222,8 @@ class ClientPortTest {
   @Test
   void probesAndMetricsShareThePort() throws Exception {
     assertEquals("200 ok", get("/livez"));
-    assertEquals("200 [+]linearizable_read ok\nok", get("/readyz?verbose"));
-    assertEquals("200 {\"health\":\"true\"}", get("/health"));
+    assertEquals("200 [+]linearizable_read ok\nok", get("/readyz/linearizable_read?verbose"));
+    assertEquals("200 {\"health\":\"true\",\"reason\":\"\"}", get("/health"));
     assertTrue(statusOf(() -> client.revoke(5)).startsWith("NOT_FOUND"));
     long revision = client.put("a", "");
     String metrics = get("/metrics");

@@ -8,14 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.Empty;
+import com.google.protobuf.StringValue;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.service.ProtocolExtensions;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.server.access.Secrets;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
@@ -26,6 +31,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -121,9 +127,77 @@ class GatewayTest {
       lines.limit(2).forEach(line -> all.append('\n').append(line));
     }
     return all.toString()
+        .replace(",'reason':''", "") // etcd 3.4 has none
         .replaceAll("'(cluster_id|member_id|raft_term)':'\\d+'", "$1")
         .lines()
         .toList();
+  }
+
+  @Test
+  void anIntegerMayHaveAFractionOfZeroOrAnExponent() throws Exception {
+    for (String ttl : List.of("30.0", "3e1", "3.0E+01", "300e-1", "'30.0'", "'3e1'")) {
+      assertHas("'TTL':'30'", post(url, "lease/grant", "{'TTL':" + ttl + "}"));
+    }
+    assertHas(
+        "'ID':'9007199254740993'", post(url, "lease/grant", "{'TTL':30,'ID':9007199254740993.0}"));
+    assertHas("200 ", post(url, "kv/range", "{'key':'YQ==','sort_order':2.0,'limit':-0.0}"));
+  }
+
+  @Test
+  void aTokenMayBeGrpcMetadata() throws Exception {
+    try (ClusterLink link = ClusterLink.await(List.of(own.address), "guarded");
+        EtcdEndpoint guarded =
+            new EtcdEndpoint(
+                link, CommandLine.populateCommand(new EtcdCommand(), "--port=0").settings());
+        RawEtcd grpc = new RawEtcd(guarded.url())) {
+      var health =
+          ClientCalls.blockingServerStreamingCall(
+              grpc.channel,
+              ProtocolExtensions.HEALTH_WATCH,
+              CallOptions.DEFAULT,
+              StringValue.of(""));
+      assertEquals(1, health.next().getValue());
+      String at = guarded.url();
+      String root = "{'name':'root','password':'pw'}";
+      post(at, "auth/user/add", root);
+      post(at, "auth/user/grant", "{'user':'root','role':'root'}");
+      assertHas("200 ", post(at, "auth/enable", "{}"));
+      String token = post(at, "auth/authenticate", root).replaceFirst(".*'token':'(.*)'}", "$1");
+
+      String key = "{'key':'YQ=='}";
+      assertHas("user name is empty", post(at, "kv/put", key));
+      for (String header : List.of("Grpc-Metadata-Token", "grpc-metadata-authorization")) {
+        assertHas("200 ", send(posting(at, "kv/put", key).header(header, token)));
+      }
+      var both = posting(at, "kv/put", key).header("Grpc-Metadata-Token", token);
+      assertHas("200 ", send(both.header("Authorization", "Basic eDp5")));
+
+      guarded.services().stop();
+      assertEquals("UNAVAILABLE: etcdserver: server stopped", RawEtcd.statusOf(health::next));
+    }
+  }
+
+  @Test
+  void probesAndMaintenanceHaveTheFieldsOfEtcd37() throws Exception {
+    assertEquals("200 {'health':'true','reason':''}", send(request(url + "/health")));
+    assertEquals("200 [+]serializable_read ok\nok", send(request(url + "/livez?verbose")));
+    assertEquals(
+        "200 [+]linearizable_read ok\n[+]serializable_read ok\nok",
+        send(request(url + "/readyz?verbose&exclude=non_learner&exclude=data_corruption")));
+    for (String path :
+        List.of("/livez/serializable_read", "/readyz/non_learner", "/readyz/data_corruption")) {
+      assertEquals("200 ok", send(request(url + path)));
+    }
+    assertHas("404 ", send(request(url + "/livez/linearizable_read")));
+
+    assertHas("'storageVersion':'3.7.0','downgradeInfo':{}", post(url, "maintenance/status", "{}"));
+    post(url, "kv/put", "{'key':'aA=='}");
+    assertHas("'hash':", post(url, "maintenance/hash", "{}"));
+    assertHas("'hash_revision':", post(url, "maintenance/hashkv", "{}"));
+    try (RawEtcd grpc = new RawEtcd(own.endpoint.url())) {
+      var statuses = grpc.call(ProtocolExtensions.HEALTH_LIST, Empty.getDefaultInstance());
+      assertEquals("0a0412020801", HexFormat.of().formatHex(statuses.toByteArray()));
+    }
   }
 
   @Test
@@ -164,7 +238,8 @@ class GatewayTest {
   @Test
   void membersHaveUrlsOfGateways() throws Exception {
     assertEquals(
-        "200 {'etcdserver':'3.7.1','etcdcluster':'3.7.0'}", send(request(url + "/version")));
+        "200 {'etcdserver':'3.7.1','etcdcluster':'3.7.0','storage':'3.7.0'}",
+        send(request(url + "/version")));
     assertHas("'clientURLs':['" + url + "']", post(url, "cluster/member/list", ""));
     try (EtcdEndpoint other =
         own.anotherEndpoint(
@@ -187,6 +262,9 @@ class GatewayTest {
             put + put,
             "{'key':'no base64'}",
             "{'key':1234}",
+            "{'key':1.0}",
+            "{'key':'eA==','lease':0.5}",
+            "{'key':'eA==','lease':1e19}",
             "{'key':'eA==','lease':'1e999999999'}")) {
       assertHas("400 {'error':'apexkv: invalid JSON", post(url, "kv/put", body));
     }
@@ -204,7 +282,7 @@ class GatewayTest {
     assertHas("403 ", send(posting(url, "kv/put", put).header("Origin", url)));
     assertHas("405 ", send(request(url + "/v3/kv/put")));
     assertHas("404 ", post(url, "kv/set", put));
-    assertHas("501 ", post(url, "maintenance/hash", "{}"));
+    assertHas("501 ", post(url, "maintenance/downgrade", "{}"));
     assertTrue(post(url, "kv/range", put).matches("200 \\{'header':[^}]*}}"));
   }
 

@@ -73,7 +73,12 @@ class EtcdPeerPortTest {
         assertEquals(Map.of("secret", "swordfish"), cluster.read(member, Set.of()));
       }
       cluster.apex(GET).said("may not read");
-      cluster.call(second, "auth/disable", "{}");
+
+      Deployment.stop(List.of(second));
+      String[] refound = {"refound", "--lost=2", "--accept-loss"};
+      Deployment.await(() -> cluster.apex(refound).says("give --user root"));
+      cluster.apex("refound", "--lost=2", "--accept-loss", login).ended(0);
+      cluster.call(first, "auth/disable", "{}");
       Deployment.await(() -> cluster.apex(GET).says("swordfish"));
     }
   }

@@ -17,9 +17,11 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reads the HTTP requests of one gateway connection serially, with memory and time limits. */
 final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
@@ -134,7 +136,11 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         caller.subject(),
         host.isEmpty() ? url : url.substring(0, url.indexOf("//")) + "//" + host,
         request.headers().contains("Grpc-Metadata-Hasleader", "true", false),
-        request.headers().get(HttpHeaderNames.AUTHORIZATION, ""));
+        Stream.of("Grpc-Metadata-Token", "Authorization", "Grpc-Metadata-Authorization")
+            .map(request.headers()::get)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(""));
   }
 
   private static void disconnect(Channel channel) {

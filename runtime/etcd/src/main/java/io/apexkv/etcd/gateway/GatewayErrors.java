@@ -60,6 +60,7 @@ final class GatewayErrors {
           json.writeNumberProperty("http_code", httpStatus(status).code());
           json.writeStringProperty("message", status.getDescription());
           json.writeStringProperty("http_status", httpStatus(status).reasonPhrase());
+          json.writeNumberProperty("code", status.getCode().value());
           json.writeEndObject();
         });
   }

@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -39,6 +40,10 @@ final class GatewayJson {
 
   /** An integer, a boolean or an enum name. Protobuf would spend minutes on 1e999999999. */
   private static final Pattern SCALAR = Pattern.compile("-?[0-9]{1,20}|[A-Za-z_]{1,32}");
+
+  /** Any other number, which many languages write for an integer: 30.0, or 1e+06. */
+  private static final Pattern DECIMAL =
+      Pattern.compile("-?[0-9]{1,40}(\\.[0-9]{1,40})?([eE][+-]?0{0,8}[0-9]{1,2})?");
 
   private static final int MAX_ERROR_CHARS = 200;
 
@@ -133,15 +138,20 @@ final class GatewayJson {
   }
 
   private void copyValue(FieldDescriptor field, JsonGenerator out) {
+    boolean isText =
+        field.getType() == FieldDescriptor.Type.BYTES
+            || field.getType() == FieldDescriptor.Type.STRING;
     if (in.hasToken(JsonToken.START_OBJECT) && field.getType() == FieldDescriptor.Type.MESSAGE) {
       out.writeStartObject();
       copyKnownFields(field.getMessageType(), out);
       out.writeEndObject();
-    } else if ((field.getType() == FieldDescriptor.Type.BYTES
-            || field.getType() == FieldDescriptor.Type.STRING)
+    } else if (isText
         ? in.hasToken(JsonToken.VALUE_STRING) || in.hasToken(JsonToken.VALUE_NULL)
         : SCALAR.matcher(in.getString()).matches()) {
       out.copyCurrentEvent(in);
+    } else if (!isText && DECIMAL.matcher(in.getString()).matches()) {
+      // Not through a double, which would round a lease's id. Protobuf refuses fractions.
+      out.writeNumber(new BigDecimal(in.getString()).stripTrailingZeros().toPlainString());
     } else {
       throw invalid("the field '" + field.getName() + "' has a value of another type");
     }

@@ -2,10 +2,10 @@ package io.apexkv.etcd.gateway;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
-import com.google.protobuf.StringValue;
 import io.apexkv.console.text.Facts;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.EtcdServices;
+import io.apexkv.etcd.service.HealthCheck;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.grpc.MethodDescriptor;
@@ -20,19 +20,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Routes one gateway request to its etcd method. Rejections are thrown. */
 record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer) {
 
   private static final Pattern API = Pattern.compile("/v3(?:beta)?/(.*)");
-
-  /** The healthy status in gRPC's health checking protocol. */
-  private static final int SERVING = 1;
-
-  private static final String TEXT = "text/plain; charset=utf-8";
-
-  private static final Set<String> PROBES =
-      Set.of("/health", "/livez", "/readyz", "/readyz/linearizable_read", "/metrics");
 
   /** The permissions are not known yet, so this reveals no more than the probes do. */
   private static final String STARTING_METRICS =
@@ -43,7 +36,8 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
 
   /** Whether a request is answered while the endpoint starts. */
   static boolean isProbe(String uri) {
-    return PROBES.contains(new QueryStringDecoder(uri).rawPath());
+    String path = new QueryStringDecoder(uri).rawPath();
+    return path.equals("/metrics") || !Probes.checksAt(path).isEmpty();
   }
 
   void serve(String body) {
@@ -52,15 +46,10 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
     }
     QueryStringDecoder uri = new QueryStringDecoder(answer.request.uri());
     String path = uri.rawPath();
-    List<String> query = List.of(uri.rawQuery().split("&"));
     switch (path) {
       case "/version" -> version();
-      case "/health" ->
-          probe(hasLeader -> health(hasLeader || query.contains("serializable=true")));
-      case "/livez" -> probe(_ -> answer.sendText(HttpResponseStatus.OK, TEXT, "ok\n"));
-      case "/readyz", "/readyz/linearizable_read" ->
-          probe(hasLeader -> readiness(hasLeader, query));
       case "/metrics" -> metrics();
+      case String _ when !Probes.checksAt(path).isEmpty() -> probe(new Probes(uri, answer));
       default -> call(methodAt(path), body);
     }
   }
@@ -70,7 +59,9 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
     String host = answer.request.headers().get(HttpHeaderNames.HOST, "");
     if (!caller.url().matches("\\w+s://.*") && !gateway.policy().allowsHost(host)) {
       answer.sendText(
-          HttpResponseStatus.MISDIRECTED_REQUEST, TEXT, "--host-whitelist lacks this host\n");
+          HttpResponseStatus.MISDIRECTED_REQUEST,
+          Probes.TEXT,
+          "--host-whitelist lacks this host\n");
       return false;
     }
     // Browsers send Origin with every POST, even after DNS rebinding.
@@ -85,7 +76,7 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
     answer.allowedOrigin = gateway.policy().allowsOrigin("*") ? "*" : origin;
     boolean isPreflight = answer.request.method().equals(HttpMethod.OPTIONS);
     if (isPreflight) {
-      answer.sendText(HttpResponseStatus.OK, TEXT, "");
+      answer.sendText(HttpResponseStatus.OK, Probes.TEXT, "");
     }
     return !isPreflight;
   }
@@ -109,45 +100,27 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
     Facts versions =
         new Facts()
             .add("etcdserver", EtcdServices.VERSION)
-            .add("etcdcluster", EtcdServices.VERSION.replaceFirst("\\d+$", "0"));
+            .add("etcdcluster", EtcdServices.CLUSTER_VERSION)
+            .add("storage", EtcdServices.CLUSTER_VERSION);
     answer.sendFull(HttpResponseStatus.OK, versions.json());
   }
 
-  /** Asks the services whether they reach a leader. Any answer shows that their thread is alive. */
-  private void probe(Consumer<Boolean> then) {
+  /** Asks the services for their checks. Any answer shows that their thread is alive. */
+  private void probe(Probes probes) {
     if (!gateway.isLive.getAsBoolean()) {
       throw GatewayErrors.refusal(Status.UNAVAILABLE, "the node's event loop is stuck; restart it");
     }
     if (gateway.isStarting()) {
-      then.accept(false);
+      probes.respond(Set.of(HealthCheck.LINEARIZABLE_READ));
       return;
     }
     GatewayCall.start(
         this,
-        ProtocolExtensions.HEALTH,
-        List.of(StringValue.of("")),
-        state -> then.accept(state.getValue() == SERVING));
-  }
-
-  private void readiness(boolean hasLeader, List<String> query) {
-    if (query.contains("exclude=linearizable_read")) {
-      answer.sendText(HttpResponseStatus.OK, TEXT, "ok\n");
-    } else if (hasLeader) {
-      boolean isVerbose = query.stream().anyMatch(each -> each.startsWith("verbose"));
-      answer.sendText(
-          HttpResponseStatus.OK, TEXT, isVerbose ? "[+]linearizable_read ok\nok\n" : "ok\n");
-    } else {
-      answer.sendText(
-          HttpResponseStatus.SERVICE_UNAVAILABLE,
-          TEXT,
-          "[-]linearizable_read failed: etcdserver: no leader\n");
-    }
-  }
-
-  private void health(boolean isHealthy) {
-    answer.sendFull(
-        isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-        new Facts().add("health", Boolean.toString(isHealthy)).json());
+        ProtocolExtensions.FAILED_CHECKS,
+        List.of(Empty.getDefaultInstance()),
+        names ->
+            probes.respond(
+                names.getValue().lines().map(HealthCheck::valueOf).collect(Collectors.toSet())));
   }
 
   private <Q extends Message, R extends Message> void call(
@@ -189,7 +162,8 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
     String rest = api.matches() && gateway.policy().hasJson() ? api.group(1) : "";
     String name = nameAt(rest);
     for (var method : gateway.services().methods().values()) {
-      if (name.equals(method.getBareMethodName())) {
+      if (name.equals(method.getBareMethodName())
+          && !method.equals(ProtocolExtensions.HEALTH_WATCH)) {
         return method;
       }
     }
@@ -224,6 +198,7 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
       case "cluster/member/update" -> "MemberUpdate";
       case "cluster/member/remove" -> "MemberRemove";
       case "maintenance/snapshot" -> "Snapshot";
+      case "maintenance/hash" -> "Hash";
       case "maintenance/hashkv" -> "HashKV";
       case "maintenance/transfer-leadership" -> "MoveLeader";
       case "maintenance/status" -> "Status";

@@ -60,6 +60,28 @@ final class GatewaySchema {
         "ID",
         1,
         FieldDescriptorProto.Type.TYPE_INT64);
+    add(
+        type(file, "HashKVResponse"),
+        "hash_revision",
+        ProtocolExtensions.HASH_REVISION,
+        FieldDescriptorProto.Type.TYPE_INT64);
+    DescriptorProto.Builder status = type(file, "StatusResponse");
+    add(
+        status,
+        "storageVersion",
+        ProtocolExtensions.STORAGE_VERSION,
+        FieldDescriptorProto.Type.TYPE_STRING);
+    add(
+        status,
+        "dbSizeQuota",
+        ProtocolExtensions.DB_SIZE_QUOTA,
+        FieldDescriptorProto.Type.TYPE_INT64);
+    add(
+            status,
+            "downgradeInfo",
+            ProtocolExtensions.DOWNGRADE_INFO,
+            FieldDescriptorProto.Type.TYPE_MESSAGE)
+        .setTypeName(file.addMessageTypeBuilder().setName("DowngradeInfo").getName());
     DescriptorProto.Builder auth = type(file, "AuthEnableResponse");
     add(auth, "enabled", ProtocolExtensions.AUTH_ENABLED, FieldDescriptorProto.Type.TYPE_BOOL);
     add(

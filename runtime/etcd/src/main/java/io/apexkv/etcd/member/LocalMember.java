@@ -72,6 +72,8 @@ public final class LocalMember implements AutoCloseable {
       new AtomicReference<>(MemberStore.Version.NONE);
   private volatile MapReport report;
   private volatile ClusterDescription description;
+  private volatile List<Alarm> alarms = List.of();
+  private volatile long freeBytes;
 
   private LocalMember(ClusterLink link, Settings settings) throws IOException {
     this.settings = settings;
@@ -186,6 +188,26 @@ public final class LocalMember implements AutoCloseable {
     return settings.ownsCluster && report.map().allows(FeatureGate.CLOSED_PEER_PORT);
   }
 
+  /** This node's alarms at the last poll. */
+  public List<Alarm> alarms() {
+    return alarms;
+  }
+
+  /** The free space of this node's disk at the last poll. */
+  public long freeBytes() {
+    return freeBytes;
+  }
+
+  public boolean isLearner() {
+    return table().ofServer(settings.server).filter(this::isLearner).isPresent();
+  }
+
+  /** A promoted member stays a learner until it has its vote. */
+  public boolean isLearner(ClusterMember member) {
+    return member.state() == ClusterMember.State.LEARNER
+        || (settings.ownsCluster && !member.name().isEmpty() && !table().votes(member.server()));
+  }
+
   public boolean isLeader() {
     return raft().leader() == settings.server;
   }
@@ -269,6 +291,8 @@ public final class LocalMember implements AutoCloseable {
     try {
       description = node.describe();
       report = node.connection().map();
+      alarms = Alarm.of(description, node.connection().repairs());
+      freeBytes = settings.directory.toFile().getUsableSpace();
     } catch (IOException busyOrStopped) {
       node.close();
     }

@@ -4,24 +4,19 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.Address;
-import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.member.ClusterMember.State;
-import io.apexkv.kernel.CorruptRange;
-import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.node.RemovalMarker;
 import io.etcd.jetcd.api.AlarmMember;
-import io.etcd.jetcd.api.AlarmType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,9 +27,6 @@ import java.util.function.UnaryOperator;
 public record MemberAdmin(LocalMember local) {
   /** As in etcd, a learner needs this part of the log for its promotion. */
   private static final double CAUGHT_UP = 0.9;
-
-  /** The alarm type that jetcd's classes lack. */
-  private static final int CORRUPT = 2;
 
   /** Announces a member. It gets its server when it {@linkplain MemberJoin joins}. */
   public ClusterMember add(List<String> peerUrls, boolean isLearner) {
@@ -135,13 +127,15 @@ public record MemberAdmin(LocalMember local) {
     if (!table.votes(target)) {
       throw MemberTable.error(Status.FAILED_PRECONDITION, "bad leader transferee");
     }
+    long[] request =
+        table.map().allows(FeatureGate.URGENT_TRANSFERS)
+            ? new long[] {RevisionKeys.GROUP, target, 1 /* urgent */}
+            : new long[] {RevisionKeys.GROUP, target};
     AdminClient node = AdminClient.of(local.settings().address(), LocalMember.NODE_TIMEOUT);
     await(
         () -> {
           var _ =
-              node.tryCall(
-                  connection ->
-                      connection.ask(ClientCommand.TRANSFER_LEADER, RevisionKeys.GROUP, target));
+              node.tryCall(connection -> connection.ask(ClientCommand.TRANSFER_LEADER, request));
           return local.raft().leader() == target;
         });
   }
@@ -158,26 +152,18 @@ public record MemberAdmin(LocalMember local) {
     try {
       return local
           .call(
-              member.server(), member.address(), node -> alarmsOf(node.describe(), node.repairs()))
+              member.server(), member.address(), node -> Alarm.of(node.describe(), node.repairs()))
           .stream()
           .map(
-              type -> AlarmMember.newBuilder().setMemberID(member.id()).setAlarmValue(type).build())
+              alarm ->
+                  AlarmMember.newBuilder()
+                      .setMemberID(member.id())
+                      .setAlarmValue(alarm.type)
+                      .build())
           .toList();
     } catch (IOException unreachable) {
       return List.of();
     }
-  }
-
-  private static List<Integer> alarmsOf(ClusterDescription node, RepairReport repairs) {
-    List<Integer> alarms = new ArrayList<>();
-    if (ErrorCause.DISK_FULL.matches(node.diskMode())) {
-      alarms.add(AlarmType.NOSPACE_VALUE);
-    }
-    if (repairs.damages().stream().anyMatch(RepairReport.OpenDamage::isStuck)
-        || repairs.ranges().stream().anyMatch(CorruptRange::isLost)) {
-      alarms.add(CORRUPT);
-    }
-    return alarms;
   }
 
   private void update(UnaryOperator<MemberTable> change) {

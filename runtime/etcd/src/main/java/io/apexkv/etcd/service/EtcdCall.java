@@ -65,6 +65,9 @@ final class EtcdCall<R> {
   /** Null while the call needs a leader. */
   private @Nullable SerializableReads staleReads;
 
+  /** Whether a long-lived call needs no permission. */
+  boolean isPublic;
+
   /** The id of the etcd user that has logged in, who outlasts a change of password; else 0. */
   private int etcdUser;
 
@@ -368,6 +371,9 @@ final class EtcdCall<R> {
 
   /** Applies a changed user table to a long-lived call, which it may end. */
   void recheckAccess(CallerAuthorizer before) {
+    if (isPublic) {
+      return;
+    }
     CallerAuthorizer now = authorizer();
     if (now.isAskedToLogIn(before)) {
       end(EtcdErrors.AUTH_WAS_ENABLED);

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The registry and dispatcher of all supported etcd RPC methods. Thread-safe. */
 public final class EtcdServices {
@@ -72,6 +73,9 @@ public final class EtcdServices {
 
   /** The etcd release whose protocol is served. kubeadm and clients choose features by it. */
   public static final String VERSION = "3.7.1";
+
+  /** What etcd calls the cluster's and the storage's version. */
+  public static final String CLUSTER_VERSION = "3.7.0";
 
   /** Starts a call, and returns its request handler. */
   private interface Opener<Q, R> extends Function<EtcdCall<R>, Consumer<Q>> {}
@@ -125,7 +129,12 @@ public final class EtcdServices {
     new AuthService(served, link, this).register();
 
     StatusService status = new StatusService(served, settings.urls());
-    addStream(MaintenanceGrpc.getHashKVMethod(), call -> new HashCall(served, call)::take);
+    add(
+        MaintenanceGrpc.getHashKVMethod(),
+        (request, call) -> new HashCall<>(served, call, hash -> hash).begin(request.getRevision()));
+    add(
+        MaintenanceGrpc.getHashMethod(),
+        (_, call) -> new HashCall<>(served, call, HashCall::withoutRevisions).begin(0));
     add(MaintenanceGrpc.getDefragmentMethod(), status::defragment);
     add(
         MaintenanceGrpc.getSnapshotMethod(),
@@ -138,8 +147,16 @@ public final class EtcdServices {
     } else {
       new MemberService(local, scheduler).register(this);
     }
-    addProbe(ProtocolExtensions.HEALTH, status::health);
-    methods.put(ProtocolExtensions.HEALTH.getFullMethodName(), ProtocolExtensions.HEALTH);
+    HealthService health = new HealthService(served);
+    addProbe(ProtocolExtensions.HEALTH, health::check);
+    addProbe(ProtocolExtensions.HEALTH_WATCH, health::watch);
+    addProbe(ProtocolExtensions.HEALTH_LIST, health::list);
+    Stream.of(
+            ProtocolExtensions.HEALTH,
+            ProtocolExtensions.HEALTH_WATCH,
+            ProtocolExtensions.HEALTH_LIST)
+        .forEach(method -> methods.put(method.getFullMethodName(), method));
+    addProbe(ProtocolExtensions.FAILED_CHECKS, health::failedChecks);
     addProbe(ProtocolExtensions.METRICS, metrics::scrape);
   }
 

@@ -9,36 +9,44 @@ import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.member.LocalMember;
-import io.etcd.jetcd.api.HashKVRequest;
 import io.etcd.jetcd.api.HashKVResponse;
+import io.etcd.jetcd.api.HashResponse;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
- * etcd's HashKV RPC: a checksum of all keys at one revision. An endpoint inside a node hashes that
- * node's replica, so members can be compared.
+ * etcd's HashKV and Hash RPCs: a checksum of all keys at one revision. An endpoint inside a node
+ * hashes that node's replica, so members can be compared.
  */
-final class HashCall {
+final class HashCall<R> {
   private final ServiceContext served;
-  private final EtcdCall<HashKVResponse> call;
+  private final EtcdCall<R> call;
+  private final Function<HashKVResponse, R> reply;
   private final long startNanos;
   private final CRC32C hash = new CRC32C();
 
-  HashCall(ServiceContext served, EtcdCall<HashKVResponse> call) {
+  HashCall(ServiceContext served, EtcdCall<R> call, Function<HashKVResponse, R> reply) {
+    this.reply = reply;
     this.served = served;
     this.call = call;
     startNanos = served.scheduler.nanoTime();
   }
 
-  void take(HashKVRequest request) {
+  static HashResponse withoutRevisions(HashKVResponse hash) {
+    return HashResponse.newBuilder().setHeader(hash.getHeader()).setHash(hash.getHash()).build();
+  }
+
+  /**
+   * @param revision 0 for the newest
+   */
+  void begin(long revision) {
     call.authorizer().requireRoot();
     call.keyspace()
         .status(
             call.then(
                 status -> {
-                  EtcdErrors.require(request.getRevision() <= status.revision(), EtcdErrors.FUTURE);
-                  scan(
-                      request.getRevision() > 0 ? request.getRevision() : status.revision(),
-                      status);
+                  EtcdErrors.require(revision <= status.revision(), EtcdErrors.FUTURE);
+                  scan(revision > 0 ? revision : status.revision(), status);
                 }));
   }
 
@@ -75,12 +83,13 @@ final class HashCall {
 
   private void answer(long revision, HistoryStatus status) {
     call.answer(
-        HashKVResponse.newBuilder()
-            .setHeader(call.header(status.revision()))
-            .setHash((int) hash.getValue())
-            .setCompactRevision(status.floor() > 0 ? status.floor() : -1)
-            .mergeUnknownFields(
-                ProtocolExtensions.field(ProtocolExtensions.HASH_REVISION, revision))
-            .build());
+        reply.apply(
+            HashKVResponse.newBuilder()
+                .setHeader(call.header(status.revision()))
+                .setHash((int) hash.getValue())
+                .setCompactRevision(status.floor() > 0 ? status.floor() : -1)
+                .mergeUnknownFields(
+                    ProtocolExtensions.field(ProtocolExtensions.HASH_REVISION, revision))
+                .build()));
   }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.etcd.service;
 
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.etcd.member.Alarm;
 import io.apexkv.etcd.member.ClusterMember;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.etcd.member.MemberAdmin;
@@ -72,13 +73,17 @@ final class MemberService {
                       .setRaftTerm(raft.term())
                       .setRaftIndex(raft.commit())
                       .setRaftAppliedIndex(raft.applied())
-                      .setIsLearner(
-                          table
-                              .ofServer(local.settings().server())
-                              .filter(this::isLearner)
-                              .isPresent())
+                      .setIsLearner(local.isLearner())
+                      .addAllErrors(local.alarms().stream().map(this::errorOf).toList())
+                      .mergeUnknownFields(
+                          ProtocolExtensions.field(
+                              ProtocolExtensions.DB_SIZE_QUOTA, status.bytes() + local.freeBytes()))
                       .build();
                 }));
+  }
+
+  private String errorOf(Alarm alarm) {
+    return "memberID:" + Long.toUnsignedString(local.id()) + " alarm:" + alarm;
   }
 
   /** An alarm lasts as long as its cause, so there is never one to disarm. */
@@ -195,15 +200,7 @@ final class MemberService {
         .setName(member.name())
         .addPeerURLs(member.peerUrl())
         .addAllClientURLs(local.clientUrlsOf(member))
-        .setIsLearner(isLearner(member))
+        .setIsLearner(local.isLearner(member))
         .build();
-  }
-
-  /** A promoted member stays a learner until it has its vote. */
-  private boolean isLearner(ClusterMember member) {
-    return member.state() == ClusterMember.State.LEARNER
-        || (local.settings().ownsCluster()
-            && !member.name().isEmpty()
-            && !local.table().votes(member.server()));
   }
 }

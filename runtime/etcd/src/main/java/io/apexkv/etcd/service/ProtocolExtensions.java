@@ -29,6 +29,12 @@ public final class ProtocolExtensions {
   /** Field of HashKVResponse. */
   public static final int HASH_REVISION = 4;
 
+  /** Fields of StatusResponse. */
+  public static final int STORAGE_VERSION = 11;
+
+  public static final int DB_SIZE_QUOTA = 12;
+  public static final int DOWNGRADE_INFO = 13;
+
   /** Field of Compare. */
   public static final int COMPARED_LEASE = 8;
 
@@ -59,6 +65,21 @@ public final class ProtocolExtensions {
           "grpc.health.v1.Health/Check",
           StringValue.getDefaultInstance(),
           Int32Value.getDefaultInstance());
+
+  /** Like {@link #HEALTH}, as a stream. */
+  public static final MethodDescriptor<StringValue, Int32Value> HEALTH_WATCH =
+      HEALTH.toBuilder()
+          .setFullMethodName("grpc.health.v1.Health/Watch")
+          .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+          .build();
+
+  /** Returns the statuses of all services, as unknown fields. */
+  public static final MethodDescriptor<Empty, Empty> HEALTH_LIST =
+      unary("grpc.health.v1.Health/List", Empty.getDefaultInstance(), Empty.getDefaultInstance());
+
+  /** The names of each failing {@link HealthCheck}. This method is internal to the gateway. */
+  public static final MethodDescriptor<Empty, StringValue> FAILED_CHECKS =
+      unary("apexkv/FailedChecks", Empty.getDefaultInstance(), StringValue.getDefaultInstance());
 
   /** On the wire, a RangeStreamResponse is a ResponseOp with a Range. */
   public static final MethodDescriptor<RangeRequest, ResponseOp> RANGE_STREAM =

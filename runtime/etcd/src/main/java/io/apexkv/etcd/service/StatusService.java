@@ -1,7 +1,6 @@
 package io.apexkv.etcd.service;
 
-import com.google.protobuf.Int32Value;
-import com.google.protobuf.StringValue;
+import com.google.protobuf.ByteString;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.etcd.link.MemberDirectory.Endpoint;
 import io.etcd.jetcd.api.AlarmRequest;
@@ -22,14 +21,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * etcd's maintenance, member list and health RPCs. The members are the separate endpoints; inside a
- * node, see {@link MemberService}.
+ * etcd's maintenance and member list RPCs. The members are the separate endpoints; inside a node,
+ * see {@link MemberService}.
  */
 final class StatusService {
-
-  // Statuses of gRPC's health checking protocol.
-  private static final int SERVING = 1;
-  private static final int NOT_SERVING = 2;
 
   private final ServiceContext served;
   private final List<String> urls;
@@ -76,7 +71,13 @@ final class StatusService {
         .setDbSizeInUse(bytes)
         .setLeader(leader)
         .addAllErrors(leader == 0 ? List.of("etcdserver: no leader") : List.of())
-        .setRaftTerm(header.getRaftTerm());
+        .setRaftTerm(header.getRaftTerm())
+        .mergeUnknownFields(
+            ProtocolExtensions.field(
+                ProtocolExtensions.STORAGE_VERSION,
+                ByteString.copyFromUtf8(EtcdServices.CLUSTER_VERSION)))
+        .mergeUnknownFields(
+            ProtocolExtensions.field(ProtocolExtensions.DOWNGRADE_INFO, ByteString.EMPTY));
   }
 
   /** There are no alarms: a full store accepts writes again as soon as it has free space. */
@@ -160,12 +161,5 @@ final class StatusService {
         .setName(endpoint.url().replaceFirst(".*//", ""))
         .addClientURLs(url)
         .build();
-  }
-
-  /** Requires no permission, so that load balancers can call it. */
-  void health(StringValue service, EtcdCall<Int32Value> call) {
-    EtcdErrors.require(
-        service.getValue().isEmpty(), Status.NOT_FOUND.withDescription("unknown service"));
-    call.answer(Int32Value.of(served.rejection(true) == null ? SERVING : NOT_SERVING));
   }
 }

@@ -11,7 +11,6 @@ import io.apexkv.server.loop.Clock;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.protocol.redis.RedisNodeInfo;
-import io.apexkv.server.tls.TlsMode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -81,7 +80,7 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
         settings.durability() != DurabilityMode.UNSAFE,
         settings.keys().isSecret(),
         logins.known().isDefaultOff() ? isExposedWithoutDefault : isExposedWithDefault,
-        settings.tls().peers() == TlsMode.REQUIRE,
+        settings.tls().authenticatesPeers(),
         upSeconds,
         meters.clients(),
         bounds.connections(),

@@ -4,7 +4,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.server.access.AuthState;
-import io.apexkv.server.tls.TlsMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +39,7 @@ final class UserTablePublisher implements Runnable {
     if (wasDefaultOff == null || wasDefaultOff != isDefaultOff) {
       wasDefaultOff = isDefaultOff;
       ExposureCheck.of(settings, isDefaultOff).ifPresent(LOG::warn);
-      if (isDefaultOff && settings.tls().peers() != TlsMode.REQUIRE) {
+      if (isDefaultOff && !settings.tls().authenticatesPeers()) {
         LOG.warn(
             "the user 'default' is off, but anybody can pose as a server, and HTTP can't reach the"
                 + " keys. Start all nodes with --peer-tls require");

@@ -1,0 +1,63 @@
+package io.apexkv.etcd.gateway;
+
+import io.apexkv.console.text.Facts;
+import io.apexkv.etcd.service.HealthCheck;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Answers etcd's {@code /health}, {@code /livez} and {@code /readyz}, with their subpaths. */
+record Probes(QueryStringDecoder uri, GatewayResponse answer) {
+  static final String TEXT = "text/plain; charset=utf-8";
+
+  /** The checks that a path runs; empty if it is no probe. */
+  static List<HealthCheck> checksAt(String path) {
+    if (path.equals("/health")) {
+      return List.of(HealthCheck.LINEARIZABLE_READ);
+    }
+    boolean isLiveness = path.startsWith("/livez");
+    String root = isLiveness ? "/livez" : "/readyz";
+    return (isLiveness ? List.of(HealthCheck.SERIALIZABLE_READ) : List.of(HealthCheck.values()))
+        .stream().filter(check -> path.equals(root) || path.equals(root + "/" + check)).toList();
+  }
+
+  void respond(Set<HealthCheck> failed) {
+    if (uri.rawPath().equals("/health")) {
+      health(!failed.contains(HealthCheck.LINEARIZABLE_READ) || has("serializable=true"));
+      return;
+    }
+
+    List<HealthCheck> checks = checksAt(uri.rawPath());
+    boolean isRoot = uri.rawPath().lastIndexOf('/') == 0;
+    StringBuilder lines = new StringBuilder();
+    boolean isOk = true;
+    for (HealthCheck check : checks) {
+      boolean fails = failed.contains(check);
+      if (!isRoot || !(has("exclude=" + check) || (fails && check.isAdvisory()))) {
+        lines.append(
+            fails ? "[-]" + check + " failed: " + check.failure() + "\n" : "[+]" + check + " ok\n");
+        isOk &= !fails;
+      }
+    }
+    if (isOk) {
+      answer.sendText(HttpResponseStatus.OK, TEXT, (has("verbose.*") ? lines : "") + "ok\n");
+    } else {
+      answer.sendText(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, lines.toString());
+    }
+  }
+
+  private boolean has(String parameter) {
+    return Stream.of(uri.rawQuery().split("&", -1)).anyMatch(each -> each.matches(parameter));
+  }
+
+  private void health(boolean isHealthy) {
+    answer.sendFull(
+        isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+        new Facts()
+            .add("health", Boolean.toString(isHealthy))
+            .add("reason", isHealthy ? "" : "RAFT NO LEADER")
+            .json());
+  }
+}

@@ -1,0 +1,34 @@
+package io.apexkv.etcd.service;
+
+import java.util.Locale;
+
+/** The checks of etcd's {@code /readyz}. */
+public enum HealthCheck {
+  LINEARIZABLE_READ("etcdserver: no leader"),
+  DATA_CORRUPTION("alarm activated: CORRUPT"),
+  /** It passes whenever the endpoint responds. */
+  SERIALIZABLE_READ(""),
+  NON_LEARNER("not supported for learner");
+
+  private final String failure;
+
+  HealthCheck(String failure) {
+    this.failure = failure;
+  }
+
+  /** etcd's text for a failure. */
+  public String failure() {
+    return failure;
+  }
+
+  /** Whether a member that fails this check still serves calls, unlike in etcd. */
+  public boolean isAdvisory() {
+    return this == DATA_CORRUPTION || this == NON_LEARNER;
+  }
+
+  /** etcd's name. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
