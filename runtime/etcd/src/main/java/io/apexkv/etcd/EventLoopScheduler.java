@@ -62,6 +62,11 @@ final class EventLoopScheduler implements Scheduler {
     return System.nanoTime();
   }
 
+  @Override
+  public long currentTimeMillis() {
+    return System.currentTimeMillis();
+  }
+
   /** Its thread exits when idle, so it needs no shutdown. */
   @Override
   public Executor newWorker(String name) {

@@ -123,7 +123,7 @@ public final class EtcdServices {
         new ExpiringTokens(
             settings.auth().tokenTtl(),
             () -> link.leaderStatus().users(),
-            System::currentTimeMillis);
+            scheduler::currentTimeMillis);
     LoginService logins = new LoginService(served, link, tokens);
     add(AuthGrpc.getAuthenticateMethod(), logins::authenticate);
     new AuthService(served, link, this).register();

@@ -24,6 +24,9 @@ public interface Scheduler extends Executor {
   /** A monotonic clock, like {@link System#nanoTime}. */
   long nanoTime();
 
+  /** The wall clock, like {@link System#currentTimeMillis}. */
+  long currentTimeMillis();
+
   /** A new executor for slow or blocking work. It runs its tasks in order. */
   Executor newWorker(String name);
 }

@@ -43,7 +43,7 @@ final class Guests implements Workload {
   /** When each endpoint was first seen to run with the revocation. */
   private final long[] knownAt = new long[Simulation.ENDPOINTS];
 
-  private long lastEventAt;
+  private final long[] lastEventAt = new long[Simulation.ENDPOINTS];
 
   /** Enables authentication. */
   Guests(Simulation sim) {
@@ -125,7 +125,7 @@ final class Guests implements Workload {
     if (sim.oneIn(3)) {
       read();
     }
-    sim.after(sim.random.nextInt(600), this::write);
+    sim.after(sim.isEnding ? 3_000 : sim.random.nextInt(800), this::write);
   }
 
   /** A read is authorized when it starts, so only the value before that counts. */
@@ -145,7 +145,7 @@ final class Guests implements Workload {
                 .getEventsList()
                 .forEach(
                     event -> {
-                      lastEventAt = sim.now();
+                      lastEventAt[number] = sim.now();
                       checkAllowed(endpoint, timeOf(event.getKv()), endpoint.allowsStaleReads());
                     });
     call.onReply =
@@ -175,6 +175,6 @@ final class Guests implements Workload {
   @Override
   public void finish() {
     long start = sim.now();
-    sim.await("granted-watch-progress", () -> lastEventAt > start);
+    sim.await("granted-watch-progress", () -> Arrays.stream(lastEventAt).allMatch(at -> at > start));
   }
 }

@@ -194,6 +194,11 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
   }
 
   @Override
+  public long currentTimeMillis() {
+    return sim.now();
+  }
+
+  @Override
   public Executor newWorker(String name) {
     OrderedQueue worker = new OrderedQueue(sim, 50_000_000);
     return task -> worker.add(() -> execute(task));

@@ -50,7 +50,7 @@ final class Watchers implements Workload {
     if (!sim.isEnding) {
       PutRequest request = put("data/" + sim.random.nextInt(4), "at " + sim.now());
       sim.call(KVGrpc.getPutMethod(), Simulation.ROOT, request).withDeadline(sim.upTo(10_000));
-      sim.within(500, this::write);
+      sim.within(2_000, this::write);
     }
   }
 
