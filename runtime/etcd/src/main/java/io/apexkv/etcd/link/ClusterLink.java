@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -154,7 +155,12 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   @Override
   public CompletableFuture<Boolean> changeUsers(UnaryOperator<UserTable> change, Executor worker) {
-    return CompletableFuture.supplyAsync(() -> new UserTableWriter(this).change(change), worker);
+    // Other endpoints get time to poll, while the worker continues with the next change.
+    Executor afterPolls =
+        CompletableFuture.delayedExecutor(
+            2 * POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+    return CompletableFuture.supplyAsync(() -> new UserTableWriter(this).change(change), worker)
+        .thenApplyAsync(isDone -> isDone, afterPolls);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.apexkv.etcd.link;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.client.core.ToldIdentity;
@@ -20,7 +19,7 @@ import java.util.function.UnaryOperator;
 record UserTableWriter(ClusterLink link) {
 
   /**
-   * Blocks until the link has the new table, and other endpoints have had time to poll it.
+   * Blocks until the link has the new table.
    *
    * @return false after a timeout; the change may still be applied
    * @throws io.grpc.StatusRuntimeException if the cluster refuses the change
@@ -35,7 +34,6 @@ record UserTableWriter(ClusterLink link) {
       do {
         LeaderStatus last = link.leaderStatus();
         if (last.usersVersion() >= written || sent.contains(last.users())) {
-          Uninterruptibles.sleepUninterruptibly(ClusterLink.POLL_INTERVAL.multipliedBy(2));
           return true;
         }
         if (written == Long.MAX_VALUE) {
