@@ -5,6 +5,8 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.service.AuthSettings;
+import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
@@ -50,8 +52,29 @@ final class NodeWithEndpoint implements AutoCloseable {
   }
 
   EtcdEndpoint anotherEndpoint(String... options) {
+    return new EtcdEndpoint(link, settingsOf(options));
+  }
+
+  /** Like {@link #anotherEndpoint}, with other rules for etcd's users. */
+  EtcdEndpoint anotherEndpoint(AuthSettings auth, String... options) {
+    EtcdEndpoint.Settings usual = settingsOf(options);
+    EtcdServices.Settings old = usual.services();
+    var services =
+        new EtcdServices.Settings(
+            old.urls(),
+            old.progressInterval(),
+            old.memoryBytes(),
+            old.retention(),
+            old.allowsStaleReads(),
+            old.maxTxnOps(),
+            auth);
+    return new EtcdEndpoint(
+        link, new EtcdEndpoint.Settings(usual.address(), usual.tls(), services, null));
+  }
+
+  private static EtcdEndpoint.Settings settingsOf(String... options) {
     String[] all = Stream.concat(Stream.of("--port=0"), Stream.of(options)).toArray(String[]::new);
-    return new EtcdEndpoint(link, CommandLine.populateCommand(new EtcdCommand(), all).settings());
+    return CommandLine.populateCommand(new EtcdCommand(), all).settings();
   }
 
   void stopNode() throws Exception {

@@ -3,6 +3,8 @@ package io.apexkv.cli.etcd;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.DeleteRangeResponse;
 import io.etcd.jetcd.api.KVGrpc;
@@ -14,13 +16,18 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -37,6 +44,9 @@ final class RawEtcd implements AutoCloseable {
   final KVGrpc.KVBlockingStub kv;
   final LeaseGrpc.LeaseBlockingStub leases;
 
+  /** Later calls send it, unless it is empty. */
+  volatile String token = "";
+
   RawEtcd(String url) {
     this(url, InsecureChannelCredentials.create());
   }
@@ -50,6 +60,19 @@ final class RawEtcd implements AutoCloseable {
             .flowControlWindow(256 << 10)
             .maxInboundMessageSize(64 << 20)
             .disableRetry()
+            .intercept(
+                new ClientInterceptor() {
+                  @Override
+                  public <Q, R> ClientCall<Q, R> interceptCall(
+                      MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                    Metadata header = new Metadata();
+                    if (!token.isEmpty()) {
+                      header.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+                    }
+                    return MetadataUtils.newAttachHeadersInterceptor(header)
+                        .interceptCall(method, options, next);
+                  }
+                })
             .build();
     kv = KVGrpc.newBlockingStub(channel);
     leases = LeaseGrpc.newBlockingStub(channel);
@@ -85,6 +108,13 @@ final class RawEtcd implements AutoCloseable {
   static String post(String url, String body) throws Exception {
     return http(
         HttpRequest.newBuilder(URI.create(url)).POST(HttpRequest.BodyPublishers.ofString(body)));
+  }
+
+  static String post(String url, String body, String token) throws Exception {
+    return http(
+        HttpRequest.newBuilder(URI.create(url))
+            .header("Authorization", token)
+            .POST(HttpRequest.BodyPublishers.ofString(body)));
   }
 
   private static String http(HttpRequest.Builder request) throws Exception {
@@ -132,6 +162,15 @@ final class RawEtcd implements AutoCloseable {
   /** Also for a stream that gives one reply to one request. */
   <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     return ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, request);
+  }
+
+  /** Gets a new token, or throws and keeps the old one. */
+  void logIn(String user, String password) {
+    token =
+        call(
+                AuthGrpc.getAuthenticateMethod(),
+                AuthenticateRequest.newBuilder().setName(user).setPassword(password).build())
+            .getToken();
   }
 
   /** A new stream with one created watch. */

@@ -7,6 +7,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.apexkv.client.history.KeyInterval;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
@@ -31,6 +32,8 @@ import java.util.function.Supplier;
 /** Sends each request to etcd and to the endpoint, and fails unless their answers are equal. */
 final class TwoStores {
 
+  static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
+
   /** The texts of the errors that both have given. */
   final Set<String> errors = new TreeSet<>();
 
@@ -39,6 +42,12 @@ final class TwoStores {
 
   /** Whether etcd has version 3.7 or later. */
   final boolean isEtcd37;
+
+  /** Set while the stores may have different revisions. */
+  boolean ignoresRevisions;
+
+  /** Whether the clients present a certificate. */
+  boolean hasCertificate;
 
   TwoStores(RawEtcd theirs, RawEtcd ours) {
     this.theirs = theirs;
@@ -52,10 +61,24 @@ final class TwoStores {
 
   /** Empty after an error. */
   <Q, R extends Message> Optional<R> ask(MethodDescriptor<Q, R> method, Q request) {
+    return ask(method, request, false);
+  }
+
+  /**
+   * @param isLenient whether the endpoint may permit what etcd denies. It is not asked then.
+   */
+  <Q, R extends Message> Optional<R> ask(
+      MethodDescriptor<Q, R> method, Q request, boolean isLenient) {
     List<R> replies = new ArrayList<>();
     Supplier<String> what = () -> method.getBareMethodName() + " " + request;
     String status = statusOf(() -> replies.add(theirs.call(method, request)));
+    if ((isLenient || hasEmptyRange(request)) && isDenial(normalized(status, DENIED))) {
+      return Optional.empty();
+    }
     String ourStatus = statusOf(() -> replies.add(ours.call(method, request)));
+    if (isDenial(ourStatus) && status.startsWith("INVALID_ARGUMENT") && !isDenial(status)) {
+      return Optional.empty(); // an invalid request without permission may get either error
+    }
     if (isEtcd37
         && request instanceof TxnRequest txn
         && replies.isEmpty()
@@ -67,7 +90,7 @@ final class TwoStores {
       removeOtherErrors(repaired, ourStatus);
       status = statusOf(() -> theirs.call(KVGrpc.getTxnMethod(), repaired.build()));
     }
-    assertEquals(status, ourStatus, what);
+    assertEquals(normalized(status, ourStatus), ourStatus, what);
     if (replies.isEmpty()) {
       errors.add(status);
       return Optional.empty();
@@ -76,8 +99,45 @@ final class TwoStores {
     if (isEtcd37) {
       clearKeysOnlyLeases(request, ourReply);
     }
+    if (ignoresRevisions) {
+      FieldDescriptor header = ourReply.getDescriptorForType().findFieldByName("header");
+      ourReply.setField(header, replies.getFirst().getField(header));
+    }
     assertEquals(comparable(replies.getFirst()), comparable(ourReply.build()), what);
     return Optional.of(replies.getFirst());
+  }
+
+  /**
+   * etcd's status, or the endpoint's if both deny the call in ways that clients treat alike: etcd's
+   * locks and elections lose the code, and it calls a certificate without a user "not found".
+   */
+  String normalized(String status, String ourStatus) {
+    boolean isAlike =
+        status.equals(ourStatus.replaceFirst("^\\w+", "UNKNOWN"))
+            || (hasCertificate && status.endsWith("user name not found"));
+    return isDenial(ourStatus) && isAlike ? ourStatus : status;
+  }
+
+  /** etcd denies some ranges that end before they begin. The endpoint finds no keys in them. */
+  static boolean hasEmptyRange(Object request) {
+    if (request instanceof List<?> list) {
+      return list.stream().anyMatch(TwoStores::hasEmptyRange);
+    }
+    if (!(request instanceof Message message)) {
+      return false;
+    }
+    FieldDescriptor end = message.getDescriptorForType().findFieldByName("range_end");
+    if (end == null) {
+      return message.getAllFields().values().stream().anyMatch(TwoStores::hasEmptyRange);
+    }
+    var key = (ByteString) message.getField(message.getDescriptorForType().findFieldByName("key"));
+    byte[] first = key.isEmpty() ? new byte[1] : key.toByteArray();
+    return !new KeyInterval(first, ((ByteString) message.getField(end)).toByteArray())
+        .contains(first);
+  }
+
+  static boolean isDenial(String status) {
+    return status.matches(".*(permission denied|user name is empty|invalid auth token)");
   }
 
   private static void removeOtherErrors(TxnRequest.Builder txn, String kept) {
