@@ -4,6 +4,7 @@ import com.google.common.base.CaseFormat;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryStep;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
@@ -181,6 +182,12 @@ final class CallerAuthorizer {
 
   boolean mayReadHashes() {
     return isRoot || permissions.has(Permission.BACKUP);
+  }
+
+  /** Requires steps without range comparisons, which would be sent first. */
+  boolean mayRun(List<HistoryStep> steps) {
+    return wouldAllow(
+        calls -> calls.run(new HistoryStep.If(List.of(), steps, List.of()), ignoreResult()));
   }
 
   boolean mayWatch(KeyInterval keys) {

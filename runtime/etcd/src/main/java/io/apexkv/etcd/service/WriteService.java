@@ -35,7 +35,7 @@ final class WriteService {
                 steps,
                 call,
                 (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
-    if (request.getIgnoreValue() && request.getLease() != 0) {
+    if (request.getIgnoreValue() && request.getLease() != 0 && call.authorizer().mayRun(steps)) {
       // If both are missing, etcd names the lease here, and the key within a transaction.
       call.keyspace().lease(request.getLease(), false, call.then(_ -> put.run()));
     } else {

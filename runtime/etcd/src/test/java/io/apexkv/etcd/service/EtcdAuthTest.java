@@ -10,10 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.apexkv.client.history.KeyInterval;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserRules;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.server.access.Secrets;
 import io.etcd.jetcd.api.Permission;
 import io.etcd.jetcd.api.Permission.Type;
@@ -21,6 +23,7 @@ import io.etcd.jetcd.api.Role;
 import io.etcd.jetcd.api.User;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class EtcdAuthTest {
@@ -104,6 +107,29 @@ class EtcdAuthTest {
   void aTableWithoutRangesKeepsTheReleasedFormat() {
     UserTable plain = new EtcdAuth(saved.users(), List.of(), true).applyTo(UserTable.OPEN, 7);
     assertEquals(1, UserCodec.encode(plain).get(0));
+  }
+
+  @Test
+  void theTableHoldsFourThousandUsersWithTheirRolesAndTokens() {
+    List<String> names = IntStream.range(0, 4000).mapToObj(i -> "service-" + i).toList();
+    UserTable large =
+        new EtcdAuth(
+                names.stream().map(name -> user(name, HASH, name)).toList(),
+                names.stream()
+                    .map(
+                        name ->
+                            Role.newBuilder()
+                                .setName(bytes(name))
+                                .addKeyPermission(
+                                    permission(Type.READWRITE, name + "/", name + "0"))
+                                .build())
+                    .toList(),
+                false)
+            .applyTo(UserTable.OPEN, RevisionRequest.FIRST_KEYSPACE);
+    int tokenBytes = 2 + Secrets.ofToken("").text().length();
+    assertTrue(
+        UserCodec.encode(large).capacity() + names.size() * (tokenBytes + 1)
+            < Limits.DEFAULT.maxValueBytes());
   }
 
   @Test
