@@ -250,6 +250,7 @@ class CallersLikeEtcdTest {
   private void auth(SeededCallers callers, Caller caller) {
     TwoStores both = caller.both();
     String name = draw.oneIn(2) ? caller.user() : callers.anyUser();
+    name = name.isEmpty() ? "nobody" : name; // etcd takes an empty name for the anonymous caller
     boolean isRoot = caller.user().equals("root");
     switch (draw.below(9)) {
       case 0 ->
