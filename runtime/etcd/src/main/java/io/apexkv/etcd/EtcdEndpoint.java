@@ -90,7 +90,11 @@ public final class EtcdEndpoint implements AutoCloseable {
   EtcdEndpoint(EtcdServices.Settings settings, List<Listener> listeners, BooleanSupplier isLive) {
     this(
         settings,
-        listeners.stream().map(Listener::tls).filter(Objects::nonNull).findFirst().orElse(null),
+        listeners.stream()
+            .filter(each -> each.tls() != null)
+            .findFirst()
+            .orElse(listeners.getFirst())
+            .tls(),
         isLive);
     listeners.forEach(each -> listen(each, null));
   }

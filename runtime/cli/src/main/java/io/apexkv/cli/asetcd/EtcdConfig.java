@@ -41,8 +41,12 @@ final class EtcdConfig {
       EtcdUrl.listOf(flags, flag, clientUrls.isEmpty() ? CLIENT_URL : "")
           .forEach(url -> clientUrls.putIfAbsent(url, flag));
     }
+    List<EtcdUrl> plain =
+        clientUrls.keySet().stream()
+            .filter(url -> !url.hasTls() && !METRICS.equals(clientUrls.get(url)))
+            .toList();
     clientTls =
-        new EtcdTls(flags, directory(), "client", List.copyOf(clientUrls.keySet()))
+        new EtcdTls(flags, directory(), "client", List.copyOf(clientUrls.keySet()), plain)
             .ofClients(TlsVersions.of(flags));
   }
 
@@ -115,7 +119,7 @@ final class EtcdConfig {
   }
 
   ServerTls peerTls() {
-    return new EtcdTls(flags, directory(), "peer", peers.listening())
+    return new EtcdTls(flags, directory(), "peer", peers.listening(), List.of())
         .ofPeers(TlsVersions.of(flags), clientTls);
   }
 

@@ -101,6 +101,12 @@ final class EtcdFlags {
     }
     values.values().removeIf(String::isEmpty);
     values.replaceAll((name, value) -> SWITCHES.contains(name) ? parseBoolean(name, value) : value);
+    for (String prefix : List.of("", "peer-")) { // older unit files have both names
+      if (isSet(prefix + "trusted-ca-file")) {
+        ignore(prefix + "ca-file", "--" + prefix + "trusted-ca-file replaces it");
+        values.remove(prefix + "ca-file");
+      }
+    }
     values.forEach(this::check);
   }
 

@@ -26,8 +26,10 @@ import java.util.stream.Stream;
  *
  * @param side "client" or "peer"
  * @param urls the side's listen URLs
+ * @param plain those that serve the API without TLS
  */
-record EtcdTls(EtcdFlags flags, Path directory, String side, List<EtcdUrl> urls) {
+record EtcdTls(
+    EtcdFlags flags, Path directory, String side, List<EtcdUrl> urls, List<EtcdUrl> plain) {
 
   /** Null if no URL has TLS. */
   @Nullable
@@ -87,6 +89,9 @@ record EtcdTls(EtcdFlags flags, Path directory, String side, List<EtcdUrl> urls)
       return null;
     }
 
+    if (restriction.isPresent()) {
+      plain.forEach(url -> flags.ignore(restriction.get(), "only at " + url));
+    }
     boolean isGenerated =
         flags.isSet(prefix + "auto-tls")
             && !flags.isSet(prefix + "cert-file")

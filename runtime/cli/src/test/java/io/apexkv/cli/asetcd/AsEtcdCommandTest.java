@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.kernel.store.superblock.Superblock;
@@ -129,6 +130,28 @@ class AsEtcdCommandTest {
     assertTrue(
         prepare("--initial-cluster=default=http://127.0.0.1:2380")
             .contains("--peers=127.0.0.1:2380:1"));
+  }
+
+  @Test
+  void aPlainUrlBesideClientCertificatesGetsAWarning() throws IOException {
+    Path ca = directory.resolve("ca.pem");
+    new CertFolder(directory).issueClient("app", 1);
+    EtcdFlags flags =
+        ofFile(
+            """
+            data-dir: %s
+            listen-client-urls: https://127.0.0.1:1,http://127.0.0.1:2
+            listen-metrics-urls: http://127.0.0.1:3
+            client-transport-security:
+              {auto-tls: true, client-cert-auth: true, trusted-ca-file: %s, ca-file: %<s}
+            """
+                .formatted(directory, ca));
+    assertEquals(3, new EtcdConfig(flags).endpoint().listeners().size());
+    assertEquals(
+        Set.of(
+            "--client-cert-auth (only at http://127.0.0.1:2)",
+            "--ca-file (--trusted-ca-file replaces it)"),
+        flags.ignored());
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ class ClientSettingsTest {
   private final String client = address();
   private final String metrics = address();
   private TlsTools tools;
-  private Process member;
+  private @Nullable Process member;
 
   ClientSettingsTest() throws IOException {}
 

@@ -3,12 +3,14 @@ package io.apexkv.cli.asetcd;
 import static io.apexkv.cli.asetcd.TlsTools.CA;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.tls.ClientTlsFiles;
 import io.apexkv.server.node.RunningNode;
 import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -85,13 +88,30 @@ class PeerSettingsTest {
       tools.issue(name, "ca", usage, "extendedKeyUsage=serverAuth", "subjectAltName=IP:127.0.0.1");
       tools.issueWith("-days 2", name + "-out", name, "ca", usage, "extendedKeyUsage=clientAuth");
     }
+    tools.issue("app", "ca", TlsTools.BOTH);
     tools.revoke();
-    formCluster(
-        """
-        --peer-cert-file NAME.crt --peer-key-file NAME.key --peer-trusted-ca-file ca.crt
-        --peer-client-cert-file NAME-out.crt --peer-client-key-file NAME-out.key
-        --peer-cert-allowed-cn a,b --peer-crl-file ca.crl --tls-min-version TLS1.3
-        """);
+    String peer =
+        formCluster(
+            """
+            --peer-cert-file NAME.crt --peer-key-file NAME.key --peer-trusted-ca-file ca.crt
+            --peer-client-cert-file NAME-out.crt --peer-client-key-file NAME-out.key
+            --peer-cert-allowed-cn a,b --peer-crl-file ca.crl --tls-min-version TLS1.3
+            """);
+    assumeFalse(TlsTools.IS_CONTROL);
+    assertEquals("$-1", read(commandWith("b-out"), peer));
+    assertThrows(IOException.class, () -> read(commandWith("app"), peer));
+    assertThrows(
+        IOException.class,
+        () -> read(commandWith("b-out"), peer.replace("127.0.0.1", "localhost")));
+    tools.revoke("b-out");
+    assertThrows(IOException.class, () -> read(commandWith("b-out"), peer));
+  }
+
+  private NodeDialer commandWith(String name) {
+    return NodeDialer.of(
+        new ClientTlsFiles(
+                "", tools.file("ca.crt"), tools.file(name + ".crt"), tools.file(name + ".key"))
+            .context());
   }
 
   @Test
@@ -124,8 +144,8 @@ class PeerSettingsTest {
   private static String read(NodeDialer dialer, String address) throws IOException {
     try (Socket socket = dialer.socket(address, Duration.ofMinutes(1))) {
       socket.getOutputStream().write("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n".getBytes(US_ASCII));
-      return new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII))
-          .readLine();
+      var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+      return Optional.ofNullable(in.readLine()).orElseThrow(EOFException::new);
     }
   }
 

@@ -66,7 +66,7 @@ final class EtcdReader implements EtcdSource, AutoCloseable {
       return InsecureChannelCredentials.create();
     }
     return TlsChannelCredentials.newBuilder()
-        .trustManager(TlsContexts.trusting(address.tls().trusted()))
+        .trustManager(TlsContexts.trustingServers(address.tls().trusted()))
         .keyManager(TlsContexts.presenting(address.tls().identity()))
         .build();
   }

@@ -28,7 +28,7 @@ public final class TlsContexts {
    */
   public static SSLContext ofClient(
       List<X509Certificate> trustedCas, @Nullable TlsIdentity identity) {
-    return of(presenting(identity), trusting(trustedCas));
+    return of(presenting(identity), trustingServers(trustedCas));
   }
 
   static SSLContext of(KeyManager keys, TrustManager trust) {
@@ -46,8 +46,12 @@ public final class TlsContexts {
     return new SniKeyManager(identity, null);
   }
 
-  /** Trusts these CAs, or the platform's if the list is empty. */
-  public static X509TrustManager trusting(List<X509Certificate> trustedCas) {
+  /** Trusts the servers of these CAs, or of the platform's if the list is empty. */
+  public static X509TrustManager trustingServers(List<X509Certificate> trustedCas) {
+    return new TolerantTrustManager(trustedCas);
+  }
+
+  static X509TrustManager trusting(List<X509Certificate> trustedCas) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
