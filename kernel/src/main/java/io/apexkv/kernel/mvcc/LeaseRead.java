@@ -4,6 +4,7 @@ import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.RevisionRow;
 
@@ -64,7 +65,7 @@ final class LeaseRead {
     boolean hasMore = lease.loadFrom(request.clause().number());
     for (; hasMore && page.mayVisit() && page.fits(0); page.visit()) {
       if (lease.isVisibleTo(request.owner())) {
-        addLease(nowMillis);
+        addLease(request.clause().has(RevisionClause.ONLY_TTLS) ? Long.MAX_VALUE : nowMillis);
       }
       hasMore = lease.id != -1 && lease.loadFrom(lease.id + 1);
     }

@@ -76,6 +76,12 @@ public final class RevisionClause {
    */
   public static final int INLINE = 1;
 
+  /**
+   * Option of LEASES: the remaining times are 0, so any replica can answer. Version 0.2.0 ignores
+   * it.
+   */
+  public static final int ONLY_TTLS = 1;
+
   /** Option of CREATE: the keyspace takes only LOAD and GRANT, until OPEN. */
   public static final int FOR_LOADING = 1;
 
@@ -97,6 +103,7 @@ public final class RevisionClause {
   /** The offset of the position field. */
   public static final int POSITION_AT = 10;
 
+  static final int OPTIONS_AT = 1;
   private static final int NUMBER_AT = 2;
   static final int AMOUNT_AT = 14;
   private static final int KEY_AT = 22;

@@ -76,7 +76,10 @@ public final class RevisionRequest {
     return (kind == RevisionClause.CHANGES
             && buffer.getLong(offset + CLAUSE_AT + RevisionClause.AMOUNT_AT) > 0)
         || kind == RevisionClause.LEASE
-        || kind == RevisionClause.LEASES;
+        || (kind == RevisionClause.LEASES
+            && (buffer.get(offset + CLAUSE_AT + RevisionClause.OPTIONS_AT)
+                    & RevisionClause.ONLY_TTLS)
+                == 0);
   }
 
   /** Points at a payload; false if its fields do not fill the range exactly. */

@@ -105,7 +105,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   private ApexNode launch() throws StartRefused, IOException, InterruptedException {
     boolean isNew = Bootstrap.isNeeded(options.directory);
     if (isNew) {
-      var first = new NodeLauncher.FirstStart(1, "", options.members.isEmpty(), null);
+      var first = new NodeLauncher.FirstStart(1, "", options.members.isEmpty(), null, "");
       NodeLauncher.bootstrap(this, first, reason -> waitForMembers(NAMES.rewrite(reason)));
     }
     NodeLauncher launcher = NodeLauncher.prepare(options.directory, this);

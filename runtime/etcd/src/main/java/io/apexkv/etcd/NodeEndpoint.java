@@ -46,6 +46,16 @@ public final class NodeEndpoint {
       AuthSettings auth,
       boolean ownsCluster) {}
 
+  /** Repairs or fills the cluster, while the node runs and the endpoint serves no calls yet. */
+  @FunctionalInterface
+  public interface Recovery {
+    /**
+     * @param node where this process reaches its node
+     * @throws UserMistake to stop the node
+     */
+    void run(String node, String keyspace) throws InterruptedException;
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(NodeEndpoint.class);
 
   /** Half of a separate endpoint's limit, because the node needs the heap too. */
@@ -58,6 +68,7 @@ public final class NodeEndpoint {
   private final Settings settings;
   private @Nullable EtcdEndpoint listening;
   private volatile BooleanSupplier isLive = () -> true;
+  private Recovery recovery = (_, _) -> {};
   private Runnable beforeServing = () -> {};
   private volatile boolean isServing;
   private volatile @Nullable UserMistake failure;
@@ -87,6 +98,11 @@ public final class NodeEndpoint {
     }
   }
 
+  /** Sets what runs before the keyspace is looked up. Call it before {@link #start}. */
+  public void beforeConnecting(Recovery action) {
+    recovery = action;
+  }
+
   /** Sets what runs just before the first call is served. Call it before {@link #start}. */
   public void beforeServing(Runnable action) {
     beforeServing = action;
@@ -107,6 +123,7 @@ public final class NodeEndpoint {
             () -> {
               try {
                 listen();
+                recovery.run(launcher.settings().localAddress(), keyspace);
                 while (launcher.isMoving()) {
                   Thread.sleep(ClusterLink.POLL_INTERVAL);
                 }
@@ -139,7 +156,8 @@ public final class NodeEndpoint {
             settings.name,
             settings.clientUrls,
             settings.ownsCluster);
-    try (ClusterLink link = ClusterLink.await(List.of(own.address()), keyspace);
+    try (ClusterLink link =
+            ClusterLink.await(List.of(own.address()), keyspace, settings.ownsCluster);
         LocalMember member = LocalMember.start(link, own, this::removed);
         EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
       beforeServing.run();

@@ -11,22 +11,32 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.admin.tls.ClientTlsFiles;
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.users.UserClient;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
+import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.tools.trial.ScratchCluster;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.User;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -157,6 +167,7 @@ class EtcdCopyEndToEndTest {
     EtcdCopier.Copied copied =
         EtcdCopier.save(
             client::submit,
+            Optional::empty,
             "busy",
             Files.createFile(place.resolve("busy.db")),
             (_, _, _) -> client.history("busy").put("late", "1"));
@@ -177,6 +188,92 @@ class EtcdCopyEndToEndTest {
         };
     UserMistake stop = assertThrows(UserMistake.class, () -> load("damaged", damaging, () -> {}));
     assertTrue(stop.paragraph().contains("differs"), stop.paragraph());
+  }
+
+  @Test
+  void aLiveImportTakesThePasswords() throws Exception {
+    etcdctl("user add app:secret");
+    load("live").ended(0);
+    User app = authOf("live").users().getFirst();
+    assertEquals("app", app.getName().toStringUtf8());
+    assertTrue(app.getPassword().toStringUtf8().startsWith("$2a$"));
+  }
+
+  @Test
+  void aRestoreThatIsInterruptedAtAnyRequestStaysProtectedAndResumes() throws Exception {
+    etcd.grant(7, 3000);
+    etcd.put("leased", 200_000, 7);
+    etcd.put("next batch", 200_000, 0);
+    etcdctl("user add root:top");
+    etcdctl("user grant-role root root");
+    etcdctl("auth enable");
+    Path saved = place.resolve("saved.db");
+    etcdctl("--user=root:top snapshot save " + saved);
+    Path directory = place.resolve("restored");
+    Files.createDirectories(directory.resolve("member/snap"));
+    Files.copy(saved, RestoredDirectory.databaseIn(directory));
+
+    boolean isInterrupted = true;
+    for (int requests = 1; isInterrupted; requests++) {
+      AtomicInteger left = new AtomicInteger(requests);
+      HistorySender dying =
+          (request, then) ->
+              client.submit(
+                  request,
+                  outcome ->
+                      then.completed(
+                          left.decrementAndGet() == 0 ? new Outcome.Unknown("killed") : outcome));
+      try {
+        EtcdCopier.restore(directory, target(dying, "resumed"));
+        isInterrupted = false;
+        assertTrue(requests > 8, "it has needed only " + requests + " requests");
+      } catch (IOException killed) {
+        int id = find("resumed").id();
+        if (id != 0 && !authOf("resumed").isEnabled()) {
+          HistoryStatus status =
+              BlockingKeyspace.await(new HistoryCalls(client::submit, id)::status);
+          assertTrue(find("resumed").isLoading() && status.keys() == 0, "keys are unprotected");
+        }
+      }
+      assertEquals(3, EtcdCopier.restore(directory, target(client::submit, "resumed")).keys());
+      assertTrue(authOf("resumed").isEnabled());
+      client.history("resumed").put("first", "newer");
+      EtcdCopier.restore(directory, target(client::submit, "resumed"));
+      assertEquals(2, client.history("resumed").get("first").orElseThrow().writes());
+      apex("keyspace", "drop", "resumed", "--yes").ended(0);
+    }
+  }
+
+  @Test
+  void usersThatTheClusterRefusesLeaveTheStoreClosed() throws Exception {
+    etcdctl("user add root:top");
+    etcdctl("user add app:secret");
+    etcdctl("user grant-role root root");
+    etcdctl("auth enable");
+    Path saved = place.resolve("saved.db");
+    etcdctl("--user=root:top snapshot save " + saved);
+    AtomicInteger refusals = new AtomicInteger(2);
+    EtcdCopier.UserWriter belowLevel4 =
+        (_, change) -> {
+          if (refusals.getAndDecrement() > 0) {
+            throw new UserMistake("the cluster refuses.", "");
+          }
+          users().change(change);
+        };
+    EtcdCopier.Copied copied =
+        EtcdCopier.loadSnapshot(
+            saved, new EtcdCopier.Target(client::submit, belowLevel4, "closed"), (_, _, _) -> {});
+    assertTrue(copied.warnings().toString().contains("root as the only user"));
+    assertTrue(authOf("closed").isEnabled());
+    assertEquals(List.of("root"), authOf("closed").lostPasswords());
+  }
+
+  @Test
+  void aSnapshotWithoutARecordOfUsersIsImportedWithAWarning() throws Exception {
+    assertFalse(load("known").ended(0).says("authentication is disabled"));
+    Path file = Files.createFile(place.resolve("old.db"));
+    EtcdCopier.save(client::submit, Optional::empty, "known", file, (_, _, _) -> {});
+    apex("import", file.toString(), "--keyspace=old").ended(0).said("authentication is disabled");
   }
 
   @Test
@@ -227,7 +324,34 @@ class EtcdCopyEndToEndTest {
             meanwhile.run();
           }
         };
-    return EtcdCopier.load(source, sender, keyspace, progress);
+    return EtcdCopier.load(source, target(sender, keyspace), progress);
+  }
+
+  private static EtcdCopier.Target target(HistorySender sender, String keyspace) {
+    return new EtcdCopier.Target(sender, (_, change) -> users().change(change), keyspace);
+  }
+
+  private static UserClient users() {
+    return new UserClient(cluster.addresses());
+  }
+
+  private static HistoryName find(String keyspace) throws IOException {
+    List<HistoryName> all = BlockingKeyspace.await(then -> HistoryCalls.list(client::submit, then));
+    return all.stream()
+        .filter(each -> each.name().equals(keyspace))
+        .findAny()
+        .orElse(new HistoryName(0, keyspace, true));
+  }
+
+  private static EtcdAuth authOf(String keyspace) throws IOException {
+    return EtcdAuth.of(users().newest().table(), find(keyspace).id());
+  }
+
+  private void etcdctl(String words) throws Exception {
+    List<String> command =
+        new ArrayList<>(List.of("etcdctl", "--endpoints=127.0.0.1:" + etcd.port));
+    command.addAll(List.of(words.split(" ")));
+    assertEquals(0, new ProcessBuilder(command).start().waitFor(), words);
   }
 
   private ApexRun load(String keyspace, String... more) {

@@ -207,18 +207,25 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
 
   /** Lists all leases without their keys. The pages are not a consistent snapshot. */
   public void leases(HistoryCallback<List<LeaseState>> then) {
-    leasesFrom(0, new ArrayList<>(), then);
+    leasesFrom(0, false, new ArrayList<>(), then);
+  }
+
+  /** Like {@link #leases}, without the remaining times, which only the leader knows. */
+  public void leaseTtls(HistoryCallback<List<LeaseState>> then) {
+    leasesFrom(0, true, new ArrayList<>(), then);
   }
 
   private void leasesFrom(
-      long id, List<LeaseState> leases, HistoryCallback<List<LeaseState>> then) {
+      long id, boolean onlyTtls, List<LeaseState> leases, HistoryCallback<List<LeaseState>> then) {
     send(
-        new ClauseBuilder(RevisionClause.LEASES).number(id),
+        new ClauseBuilder(RevisionClause.LEASES)
+            .number(id)
+            .option(RevisionClause.ONLY_TTLS, onlyTtls),
         then.after(
             reply -> {
               for (RevisionRow row : reply.rows()) {
                 if (row.kind() == RevisionRow.REST) {
-                  leasesFrom(row.number(0), leases, then);
+                  leasesFrom(row.number(0), onlyTtls, leases, then);
                   return;
                 }
                 leases.add(LeaseState.of(reply.revision(), row, List.of()));

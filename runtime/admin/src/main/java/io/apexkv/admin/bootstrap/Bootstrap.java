@@ -29,6 +29,10 @@ public final class Bootstrap {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.bootstrap.Bootstrap");
   private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /** How long a founder that refuses still answers, so that the others see the reason too. */
+  private static final Duration LINGER = Duration.ofSeconds(3);
+
   private static final Duration MAP_TIMEOUT = Duration.ofSeconds(30);
 
   private final NodeSettings settings;
@@ -38,6 +42,7 @@ public final class Bootstrap {
   private final List<Member> others;
   private final boolean skipsListening;
   private final String zone;
+  private final String snapshot;
   private final boolean isPositional;
   private final NodeLauncher.@Nullable Admission admission;
 
@@ -53,6 +58,7 @@ public final class Bootstrap {
     dialer = first.admission() != null ? own : own.as("", "");
     groups = first.groups();
     zone = first.zone();
+    snapshot = first.snapshot();
     admission = first.admission();
     skipsListening = first.isStandalone();
     List<Member> all = settings.members();
@@ -135,6 +141,10 @@ public final class Bootstrap {
               onWait.accept(reason);
               Thread.sleep(PAUSE);
             }
+            case BootstrapStep.Refuse(String problem, String remedy) -> {
+              Thread.sleep(LINGER);
+              throw new StartRefused(problem, remedy);
+            }
             case BootstrapStep.Format(ClusterId cluster) -> {
               file.finish(Superblock.formatted(cluster, self.node(), groups));
               LOG.info("formatted the directory for founder {} of {}", self.node(), cluster);
@@ -152,7 +162,7 @@ public final class Bootstrap {
 
   /** What an earlier process has saved, if it had the same id and plan; else a new token. */
   private Founder resume(FoundingFile file) throws IOException {
-    Founder fresh = Founder.fresh(settings.node(), settings.members(), groups);
+    Founder fresh = Founder.fresh(settings.node(), settings.members(), groups).restoring(snapshot);
     Founder self =
         Founder.parse(file.saved())
             .filter(saved -> saved.node() == fresh.node() && saved.plan().equals(fresh.plan()))

@@ -13,12 +13,14 @@ import java.util.List;
  *
  * <pre>
  *   a server runs with the id that this node agreed to         Format
+ *   a server runs, and this node restores a snapshot           Wait
  *   a server runs, and its map has this node's address         Wait for 'server replace'
  *   a server runs, and its map has a founder with this id      Wait
  *   a server runs, and its map contradicts --peers             Wait
  *   a server runs                                              Join
+ *   all founders answer, but restore different snapshots       Refuse
  *   a founder is absent, or has another plan                   Wait
- *   a server of an older cluster has connected                 Wait
+ *   a server of an older cluster has connected                 Wait, except in a restore
  *   the tokens give an id that this node has not agreed to     Agree
  *   a founder has not agreed to it                             Wait
  *   else                                                       Format
@@ -41,6 +43,9 @@ sealed interface BootstrapStep {
   /** Joins as a new server, through the server at this address. */
   record Join(String through) implements BootstrapStep {}
 
+  /** Ends the start. */
+  record Refuse(String problem, String remedy) implements BootstrapStep {}
+
   /** Asks again later. */
   record Wait(String reason) implements BootstrapStep {}
 
@@ -61,12 +66,32 @@ sealed interface BootstrapStep {
         servers.add(server);
       }
     }
+    if (!servers.isEmpty() && !self.snapshot().isEmpty()) {
+      return new Wait(
+          ("this member restores a snapshot, but %s still runs another cluster. Stop all its"
+                  + " members, and restore the same snapshot on each. To replace only this member,"
+                  + " remove it, add it again, and start it with an empty directory.")
+              .formatted(servers.getFirst().peer().address()));
+    }
     return servers.isEmpty()
         ? found(self, others)
         : enter(self, address, isPositional, others, servers);
   }
 
   private static BootstrapStep found(Founder self, List<PeerState> others) {
+    for (PeerState other : others) {
+      if (other instanceof PeerState.Empty(var peer, Founder founder)
+          && !founder.snapshot().equals(self.snapshot())) {
+        String problem =
+            "the members do not restore the same snapshot: this one has %s, and %s has %s."
+                .formatted(describe(self), peer.address(), describe(founder));
+        String remedy = "Restore one snapshot file on every member, with the same options.";
+        // It waits for the last founder, so that every member reports the refusal.
+        return others.stream().allMatch(PeerState.Empty.class::isInstance)
+            ? new Refuse(problem, remedy)
+            : new Wait(problem + " " + remedy);
+      }
+    }
     List<Founder> all = new ArrayList<>(List.of(self));
     List<String> absent = new ArrayList<>();
     for (PeerState other : others) {
@@ -88,7 +113,7 @@ sealed interface BootstrapStep {
               + String.join(" and ", absent)
               + ". The first start of a cluster needs all founders.");
     }
-    if (self.isMissed()) {
+    if (self.isMissed() && self.snapshot().isEmpty()) {
       return new Wait(
           "a server of an existing cluster has connected to this address, so the node founds no"
               + " new one. If you have its directory, start the node with that. To join that"
@@ -102,6 +127,10 @@ sealed interface BootstrapStep {
     return all.stream().allMatch(founder -> cluster.equals(founder.agreed()))
         ? new Format(cluster)
         : new Wait("not all founders have reached each other yet.");
+  }
+
+  private static String describe(Founder founder) {
+    return founder.snapshot().isEmpty() ? "none" : founder.snapshot();
   }
 
   private static BootstrapStep enter(

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 /**
  * A node that waits to found a cluster. It saves and tells this as one line.
  *
- * @param plan the ids of all founders and the number of groups; all must have the same
+ * @param plan the ids of all founders, the number of groups, and the digest of a snapshot that the
+ *     cluster will restore; all must have the same
  * @param token random, and different for each empty directory
  * @param agreed the cluster's id; null until the node has had the tokens of all founders
  * @param isMissed whether a server connected to this node before it had agreed. That server is of
@@ -25,8 +26,10 @@ record Founder(int node, String plan, UUID token, @Nullable ClusterId agreed, bo
 
   private static final Pattern LINE =
       Pattern.compile(
-          "ApexKV node (\\d{1,5}) waits for its cluster: (founders=[\\d,]+ groups=\\d+)"
-              + " token=(\\S+) cluster=(\\w+)( missed)?");
+          "ApexKV node (\\d{1,5}) waits for its cluster: (founders=[\\d,]+ groups=\\d+"
+              + "(?: snapshot=\\S+)?) token=(\\S+) cluster=(\\w+)( missed)?");
+
+  private static final String SNAPSHOT = " snapshot=";
 
   /** With a new token. */
   static Founder fresh(int node, List<Member> founders, int groups) {
@@ -64,6 +67,19 @@ record Founder(int node, String plan, UUID token, @Nullable ClusterId agreed, bo
             .collect(Collectors.joining("\n"));
     UUID hash = UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.US_ASCII));
     return new ClusterId(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
+  }
+
+  /** Adds a snapshot to the plan, unless its digest is empty. */
+  Founder restoring(String digest) {
+    return digest.isEmpty()
+        ? this
+        : new Founder(node, plan + SNAPSHOT + digest, token, agreed, isMissed);
+  }
+
+  /** The digest of the snapshot in the plan; empty if the cluster starts empty. */
+  String snapshot() {
+    int at = plan.indexOf(SNAPSHOT);
+    return at < 0 ? "" : plan.substring(at + SNAPSHOT.length());
   }
 
   Founder agreeing(ClusterId cluster) {

@@ -44,9 +44,15 @@ public final class NodeLauncher {
    * @param zone in which the node joins a running cluster; empty keeps its predecessor's zone
    * @param isStandalone whether no server of an older cluster can know this node's address
    * @param admission null if the node may also found a cluster
+   * @param snapshot the digest of the snapshot that all founders restore, or empty. With it, the
+   *     node never joins a running cluster
    */
   public record FirstStart(
-      int groups, String zone, boolean isStandalone, @Nullable Admission admission) {}
+      int groups,
+      String zone,
+      boolean isStandalone,
+      @Nullable Admission admission,
+      String snapshot) {}
 
   /** The precondition of a node that may only join. */
   public interface Admission {

@@ -62,6 +62,7 @@ class BootstrapStepTest {
           set(at, serving(member, id, 0, FIRST_MAP));
         }
         case BootstrapStep.Join _ -> throw new AssertionError("nobody was replaced");
+        case BootstrapStep.Refuse _ -> throw new AssertionError("nobody restores a snapshot");
         case BootstrapStep.Wait _ -> {}
       }
     }
@@ -204,9 +205,28 @@ class BootstrapStepTest {
   }
 
   @Test
+  void foundersThatRestoreNeedOneSnapshotAndNeverJoin() {
+    Founder self = Founder.fresh(1, ALL, 1).restoring("x").missed();
+    PeerState same = new PeerState.Empty(ALL.get(1), Founder.fresh(2, ALL, 1).restoring("x"));
+    Founder third = Founder.fresh(3, ALL, 1);
+    Function<PeerState, BootstrapStep> with =
+        last -> BootstrapStep.next(self, "d:1", false, List.of(same, last));
+    assertInstanceOf(
+        BootstrapStep.Agree.class,
+        with.apply(new PeerState.Empty(ALL.get(2), third.restoring("x"))));
+    assertInstanceOf(
+        BootstrapStep.Refuse.class,
+        with.apply(new PeerState.Empty(ALL.get(2), third.restoring("y"))));
+    assertInstanceOf(BootstrapStep.Refuse.class, with.apply(empty(3, 1)));
+    assertWaits("still runs another cluster", with.apply(serving(ALL.get(2), OTHER, 0, FIRST_MAP)));
+    assertWaits("not restore the same", same, new PeerState.Absent(ALL.get(2)));
+  }
+
+  @Test
   void aFounderIsReadFromItsLine() {
     Founder fresh = Founder.fresh(2, ALL, 16);
-    for (Founder founder : List.of(fresh, fresh.agreeing(OTHER), fresh.missed())) {
+    for (Founder founder :
+        List.of(fresh, fresh.agreeing(OTHER), fresh.missed(), fresh.restoring("r-2"))) {
       assertEquals(Optional.of(founder), Founder.parse(founder.line()));
     }
     assertEquals(Optional.empty(), Founder.parse(fresh.line().replace("none", "0")));

@@ -3,6 +3,7 @@ package io.apexkv.cli.asetcd;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.cli.node.EndpointLauncher;
 import io.apexkv.cli.node.NodeCommand;
+import io.apexkv.cli.server.ForcedRefound;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.text.Paragraph;
@@ -69,14 +70,28 @@ public final class AsEtcdCommand extends ApexCommand {
     MemberDataDirectory directory = new MemberDataDirectory(config);
     node.addAll(directory.prepare());
     EndpointTls.ignoreServerNames();
+    boolean isFirstStart = node.contains("--bootstrap=true");
+    NodeEndpoint.Recovery recovery =
+        (address, keyspace) -> {
+          if (config.flags().isSet("force-new-cluster") && !isFirstStart) {
+            ForcedRefound.run(address);
+          }
+          if (directory.isRestoring()) {
+            new SnapshotRestore(config.directory(), address, keyspace).run();
+          }
+          new RootReset(config.directory(), address, keyspace).run();
+        };
     return NodeCommand.runAsEtcd(
         node,
         new NodeCommand.EtcdMember(
             peerTls,
-            new EndpointLauncher(endpoint).beforeServing(directory::saveFounders),
+            new EndpointLauncher(endpoint)
+                .beforeConnecting(recovery)
+                .beforeServing(directory::finishStart),
             config.givenAddress(),
             config.seeds(),
             config.otherPeerListeners(),
-            directory.admission()));
+            directory.admission(),
+            directory.snapshot()));
   }
 }

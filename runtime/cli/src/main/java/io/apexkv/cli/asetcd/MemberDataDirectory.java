@@ -3,6 +3,7 @@ package io.apexkv.cli.asetcd;
 import io.apexkv.admin.bootstrap.Bootstrap;
 import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.copy.RestoredDirectory;
 import io.apexkv.etcd.member.MemberJoin;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.superblock.Superblock;
@@ -24,10 +25,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * etcd's {@code --data-dir}. The node's data is in its folder {@code apexkv}. A founder also saves
- * its initial cluster, because etcd reads those flags only at the first start.
+ * its initial cluster, because etcd reads those flags only at the first start. For the same reason,
+ * the output of {@code etcdutl snapshot restore} supplies the founders in place of the flags.
  */
-record MemberDataDirectory(EtcdConfig config) {
+final class MemberDataDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(MemberDataDirectory.class);
+
+  private final EtcdConfig config;
+  private final RestoreMarker marker;
+
+  /** Null unless this start founds a cluster from a restored directory. */
+  private @Nullable RestoredDirectory restored;
+
+  MemberDataDirectory(EtcdConfig config) {
+    this.config = config;
+    marker = new RestoreMarker(config.directory());
+  }
 
   /** Prepares an empty directory, and returns the node's arguments for this directory. */
   List<String> prepare() throws IOException {
@@ -35,7 +48,14 @@ record MemberDataDirectory(EtcdConfig config) {
     Path data = data();
     Path founders = founders();
     List<String> arguments = new ArrayList<>(List.of("--data-dir=" + data));
-    if (Bootstrap.isNeeded(data)) {
+    boolean hasEtcdFiles = Files.exists(config.directory().resolve("member"));
+    if (hasEtcdFiles && !Bootstrap.isNeeded(data)) {
+      marker.requireUnchanged(this::readRestore);
+    }
+    if (hasEtcdFiles && Bootstrap.isNeeded(data)) {
+      arguments.add("--bootstrap=true");
+      beginRestore().lines().forEach(arguments::add);
+    } else if (Bootstrap.isNeeded(data)) {
       List<String> cluster = config.initialCluster();
       arguments.add("--bootstrap=true");
       if (config.joins() && cluster.size() == 1) {
@@ -44,6 +64,7 @@ record MemberDataDirectory(EtcdConfig config) {
             "Give the list that 'etcdctl member add' printed.");
       }
       createPrivately();
+      marker.delete();
       if (!config.joins()) {
         ChecksummedTextFile.write(founders, founderArguments(cluster));
       }
@@ -51,6 +72,7 @@ record MemberDataDirectory(EtcdConfig config) {
     } else if (SuperblockPaths.peek(data).filter(Superblock::isUnbootedRestore).isPresent()) {
       argumentsFromFlags().lines().forEach(arguments::add);
       Files.deleteIfExists(founders); // it belongs to the data before the restore
+      marker.finish();
     } else if (!JoinFiles.isComplete(data)) {
       ChecksummedTextFile.read(founders)
           .orElseGet(this::argumentsFromFlags)
@@ -60,12 +82,55 @@ record MemberDataDirectory(EtcdConfig config) {
     return arguments;
   }
 
+  /** Returns the founder's arguments. */
+  private String beginRestore() throws IOException {
+    RestoredDirectory restore = readRestore();
+    restored = restore;
+    List<String> cluster =
+        restore.peerUrls().values().stream()
+            .map(urls -> urls.stream().map(url -> EtcdUrl.parse("initial-cluster", url)))
+            .map(urls -> urls.min(PeerUrls.PREFERENCE).orElseThrow().address())
+            .toList();
+    if (cluster.size() == 1 && !config.givenAddress().isEmpty()) {
+      cluster = List.of(config.givenAddress()); // runbooks often leave etcdutl's default URL
+    }
+    int position = restore.peerUrls().headMap(restore.name()).size();
+    if (!config.givenAddress().isEmpty() && !config.givenAddress().equals(cluster.get(position))) {
+      throw new UserMistake(
+          "'%s' was restored for the member %s at %s, but --initial-advertise-peer-urls has %s."
+              .formatted(
+                  config.directory(), restore.name(), cluster.get(position), config.givenAddress()),
+          "Give 'etcdutl snapshot restore' this member's --name and URLs.");
+    }
+    String arguments = founderArguments(cluster, position);
+    marker.begin(restore.digest());
+    ChecksummedTextFile.writeDurably(founders(), arguments);
+    return arguments;
+  }
+
+  private RestoredDirectory readRestore() {
+    String usual = config.directory().resolve("member/wal").toString();
+    return RestoredDirectory.read(
+        config.directory(), Path.of(config.flags().get("wal-dir", usual)));
+  }
+
+  /** After {@link #prepare}: see {@link NodeLauncher.FirstStart#snapshot}. */
+  String snapshot() {
+    return restored == null ? "" : restored.digest();
+  }
+
+  /** Whether this member has begun to restore a snapshot of etcd, and has not served it yet. */
+  boolean isRestoring() {
+    return marker.isPending();
+  }
+
   /**
-   * Saves the list that a restored member has started with. Call it once the member has reached its
-   * leader, so that a mistyped list is not kept.
+   * Ends a restore, and saves the list that the member has started with. Call it once the member
+   * has reached its leader, so that a mistyped list is not kept.
    */
-  void saveFounders() {
+  void finishStart() {
     try {
+      marker.finish();
       if (!JoinFiles.isComplete(data()) && ChecksummedTextFile.read(founders()).isEmpty()) {
         ChecksummedTextFile.write(founders(), founderArguments(config.initialCluster()));
       }
@@ -93,12 +158,6 @@ record MemberDataDirectory(EtcdConfig config) {
   }
 
   private void requireNoOtherData() {
-    if (Files.exists(config.directory().resolve("member"))) {
-      throw new UserMistake(
-          "'" + config.directory() + "' is a data directory of etcd, and was left untouched.",
-          "Give an empty --data-dir. Then copy the keys with 'etcdctl snapshot save' and 'apex"
-              + " import'; see docs/reference/as-etcd.md.");
-    }
     if (Files.exists(config.directory().resolve(FileNames.of(Superblock.FILE)))) {
       throw new UserMistake(
           "'" + config.directory() + "' is a data directory of 'apex node'.",
@@ -110,7 +169,9 @@ record MemberDataDirectory(EtcdConfig config) {
 
   /** Null unless an empty directory must join a running cluster. */
   NodeLauncher.@Nullable Admission admission() throws IOException {
-    return Bootstrap.isNeeded(data()) && config.joins() ? MemberJoin::awaitAdmission : null;
+    return restored == null && Bootstrap.isNeeded(data()) && config.joins()
+        ? MemberJoin::awaitAdmission
+        : null;
   }
 
   private Path founders() {
@@ -129,8 +190,12 @@ record MemberDataDirectory(EtcdConfig config) {
   }
 
   private String founderArguments(List<String> cluster) {
+    return founderArguments(cluster, cluster.indexOf(config.advertisedPeer().address()));
+  }
+
+  private static String founderArguments(List<String> cluster, int position) {
     return "--id="
-        + (cluster.indexOf(config.advertisedPeer().address()) + 1)
+        + (position + 1)
         + "\n--peers="
         + IntStream.range(0, cluster.size())
             .mapToObj(i -> cluster.get(i) + ":" + (i + 1))

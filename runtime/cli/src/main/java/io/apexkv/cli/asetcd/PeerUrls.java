@@ -22,7 +22,7 @@ final class PeerUrls {
   private static final String CLUSTER = "initial-cluster";
   private static final String DEFAULT_ADDRESS = "localhost:2380";
 
-  private static final Comparator<EtcdUrl> PREFERENCE =
+  static final Comparator<EtcdUrl> PREFERENCE =
       Comparator.comparing(EtcdUrl::isLoopback).thenComparing(EtcdUrl::address);
 
   private final EtcdFlags flags;

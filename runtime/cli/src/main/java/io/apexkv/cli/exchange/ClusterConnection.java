@@ -7,6 +7,7 @@ import io.apexkv.cli.backup.HintedHandoffBarrier;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.users.UserClient;
 import io.apexkv.client.ApexClient;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.ProgressLine;
@@ -27,7 +28,7 @@ final class ClusterConnection implements AutoCloseable {
   private final Reachable nodes;
   private final Duration timeout;
   private final MapClient maps;
-  private final ApexClient client;
+  private ApexClient client;
 
   ClusterConnection(Reachable nodes, Duration timeout) {
     this.nodes = nodes;
@@ -42,6 +43,16 @@ final class ClusterConnection implements AutoCloseable {
 
   ApexClient client() {
     return client;
+  }
+
+  /** Replaces the client by one with the current credentials of {@link NodeConnector}. */
+  void reconnect() {
+    client.close();
+    client = NodeConnector.client(nodes.addresses()).timeout(timeout).build();
+  }
+
+  UserClient users() {
+    return new UserClient(nodes.addresses());
   }
 
   /** The latest cluster map that any node reports. */

@@ -11,9 +11,11 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.etcd.copy.EtcdCopier;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Runs an {@link EtcdCopier} for a command: shows its progress, and returns the exit code. */
 final class EtcdCopyRunner {
@@ -36,7 +38,7 @@ final class EtcdCopyRunner {
   /** An import from a running etcd or from a snapshot. */
   @FunctionalInterface
   interface Loader {
-    EtcdCopier.Copied load(HistorySender cluster, String keyspace, EtcdCopier.CopyProgress progress)
+    EtcdCopier.Copied load(EtcdCopier.Target target, EtcdCopier.CopyProgress progress)
         throws IOException;
   }
 
@@ -53,7 +55,13 @@ final class EtcdCopyRunner {
     }
     EtcdCopier.Copied copied;
     try (ProgressLine line = new ProgressLine(screen)) {
-      copied = source.load(access.client()::submit, keyspace, progress(line));
+      EtcdCopier.UserWriter users =
+          (id, change) -> {
+            var _ = access.users().change(change);
+            PeerPortUpdate.closeIfOpen(access, keyspace, id);
+          };
+      HistorySender sender = (request, then) -> access.client().submit(request, then);
+      copied = source.load(new EtcdCopier.Target(sender, users, keyspace), progress(line));
     }
     PeerPortUpdate.run(access, keyspace);
     return summarize(
@@ -68,7 +76,13 @@ final class EtcdCopyRunner {
     EtcdCopier.Copied copied;
     Path temporary = ExportOutput.temporaryFor(file);
     try (ProgressLine line = new ProgressLine(screen)) {
-      copied = EtcdCopier.save(access.client()::submit, keyspace, temporary, progress(line));
+      copied =
+          EtcdCopier.save(
+              access.client()::submit,
+              () -> readUsers(access),
+              keyspace,
+              temporary,
+              progress(line));
       ExportOutput.publish(temporary, file);
     } finally {
       Files.deleteIfExists(temporary);
@@ -79,6 +93,18 @@ final class EtcdCopyRunner {
         "exported",
         "Give the file to 'etcdctl snapshot restore'. From etcd 3.6 on, use etcdutl.",
         "and export again.");
+  }
+
+  /** Empty if the cluster refuses, because an export needs only the right to read the keys. */
+  private static Optional<UserTable> readUsers(ClusterConnection access) {
+    try {
+      return Optional.of(access.users().newest().table());
+    } catch (UserMistake failed) {
+      if (failed.exitCode() != ExitCodes.WRONG_USE) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
   }
 
   private static EtcdCopier.CopyProgress progress(ProgressLine line) {
@@ -94,9 +120,11 @@ final class EtcdCopyRunner {
   private int summarize(
       EtcdCopier.Copied copied, Facts facts, String verb, String note, String remedy) {
     byte[] changed = copied.changedKey();
+    copied.warnings().forEach(warning -> Paragraph.warn(screen.err(), warning));
     if (json) {
       facts.add("keyspace", keyspace).add("revision", copied.revision());
       facts.add("leases", copied.leases()).add("sourceChanged", changed != null);
+      facts.add("warnings", copied.warnings());
       if (changed != null) {
         facts.add("changedKey", changed);
       }

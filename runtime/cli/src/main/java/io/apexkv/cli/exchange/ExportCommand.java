@@ -88,8 +88,8 @@ public final class ExportCommand extends ApexCommand {
   @Option(
       names = "--etcd-snapshot",
       description =
-          "Writes one revision of a history keyspace, by default 'etcd', as a file for"
-              + " 'etcdutl snapshot restore'. Keys keep their revisions and leases.")
+          "Writes one revision of a history keyspace, by default 'etcd', as a file for 'etcdutl"
+              + " snapshot restore', with etcd's users. Keys keep their revisions and leases.")
   private boolean isForEtcd;
 
   @Option(

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
           + " it takes the strings with their expiry.",
       "It overwrites existing keys, and deletes none. It reports skipped records, and"
           + " continues. After an interruption, run it again.",
-      "From etcd, or a file of 'etcdctl snapshot save', it copies one revision into a new"
-          + " history keyspace, atomically. Keys keep their revisions and leases."
+      "From etcd, or a file of 'etcdctl snapshot save', it copies one revision into a new history"
+          + " keyspace, atomically, with etcd's users. Keys keep their revisions and leases."
     },
     sortOptions = false,
     exitCodeList = {
@@ -110,7 +110,7 @@ public final class ImportCommand extends ApexCommand {
     redisTls.validate(from);
     if (from != null && EtcdSourceOptions.isEtcd(from)) {
       EtcdAddress address = etcd.address(from, cluster.timeout());
-      return copyEtcd((to, name, progress) -> EtcdCopier.load(address, to, name, progress));
+      return copyEtcd((to, progress) -> EtcdCopier.load(address, to, progress));
     }
     if (etcd.areGiven()) {
       throw new UserMistake(
@@ -120,7 +120,7 @@ public final class ImportCommand extends ApexCommand {
     if (from != null && !from.contains("://") && !from.equals("-")) {
       Path file = FileName.expanded(from);
       if (EtcdCopier.isSnapshot(file)) {
-        return copyEtcd((to, name, progress) -> EtcdCopier.loadSnapshot(file, to, name, progress));
+        return copyEtcd((to, progress) -> EtcdCopier.loadSnapshot(file, to, progress));
       }
     }
     long beganNanos = System.nanoTime();

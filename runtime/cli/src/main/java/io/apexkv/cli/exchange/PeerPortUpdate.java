@@ -6,15 +6,31 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.users.UserClient;
 import io.apexkv.kernel.users.ClosedPort;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.FeatureGate;
 import java.io.IOException;
 import java.util.List;
 
-/** The last step of an import into {@code as-etcd}: the peer port follows the new keyspace. */
+/**
+ * Lets the peer port of {@code as-etcd} follow an imported keyspace. Call it only after the cluster
+ * has let this command create the keyspace, as an admin.
+ */
 final class PeerPortUpdate {
   private PeerPortUpdate() {}
 
-  /** Call it only after the cluster has let this command create the keyspace, as an admin. */
+  /** Before the first key: an open port must not expose protected keys, even after a crash. */
+  static void closeIfOpen(ClusterConnection cluster, String keyspace, int id) throws IOException {
+    if (NodeConnector.tls(cluster.addresses().getFirst()) != null) {
+      return;
+    }
+    UserTable table = cluster.users().newest().table();
+    if (table.hasEtcdAuth(id) && ClosedPort.of(table) == null) {
+      run(cluster, keyspace);
+      cluster.reconnect();
+    }
+  }
+
+  /** The last step of an import. */
   static void run(ClusterConnection cluster, String keyspace) throws IOException {
     List<String> nodes = cluster.addresses();
     String served = "apexkv_etcd_keyspace:" + keyspace + "\r\n";

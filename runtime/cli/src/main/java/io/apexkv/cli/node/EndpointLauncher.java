@@ -17,6 +17,12 @@ public final class EndpointLauncher {
     endpoint = new NodeEndpoint(settings);
   }
 
+  /** See {@link NodeEndpoint#beforeConnecting}. */
+  public EndpointLauncher beforeConnecting(NodeEndpoint.Recovery recovery) {
+    endpoint.beforeConnecting(recovery);
+    return this;
+  }
+
   /** See {@link NodeEndpoint#beforeServing}. */
   public EndpointLauncher beforeServing(Runnable action) {
     endpoint.beforeServing(action);

@@ -201,6 +201,7 @@ public final class NodeCommand extends ApexCommand {
    * @param seeds the addresses of the initial cluster
    * @param otherListeners the peer sockets besides --bind and --port
    * @param admission null unless an empty directory must join
+   * @param snapshot see {@link NodeLauncher.FirstStart}
    */
   public record EtcdMember(
       ServerTls peerTls,
@@ -208,7 +209,8 @@ public final class NodeCommand extends ApexCommand {
       String address,
       List<String> seeds,
       List<InetSocketAddress> otherListeners,
-      NodeLauncher.@Nullable Admission admission) {}
+      NodeLauncher.@Nullable Admission admission,
+      String snapshot) {}
 
   private static final SettingNames ETCD_NAMES =
       new SettingNames(
@@ -289,8 +291,10 @@ public final class NodeCommand extends ApexCommand {
     if (bootstrap.isOn()
         && (cluster == null || admission != null)
         && Bootstrap.isNeeded(directory())) {
+      String snapshot = asEtcd == null ? "" : asEtcd.snapshot;
       var first =
-          new NodeLauncher.FirstStart(bootstrap.groups(), mapOptions.zone(), false, admission);
+          new NodeLauncher.FirstStart(
+              bootstrap.groups(), mapOptions.zone(), false, admission, snapshot);
       NodeSettings founder = entry.settings(node, founders(config));
       startLogs();
       if (asEtcd != null) {

@@ -194,6 +194,10 @@ public final class RefoundCommand extends RecoveryCommand {
     say(facts(stuck, map), result);
   }
 
+  boolean hasRefounded() {
+    return !done.isEmpty();
+  }
+
   /** A salvaged snapshot also replaces the state of an intact replica that lags. */
   private boolean losesFiles(Testimony said, int server) {
     return salvagers.containsKey(said.group())

@@ -34,8 +34,8 @@ class AsEtcdCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "-heartbeat-interval 100 --experimental-initial-corrupt-check | apex import",
-        "--auto-tls=0 --tls-min-version TLS1.2 --cipher-suites= | apex import",
+        "-heartbeat-interval 100 --experimental-initial-corrupt-check | etcdutl snapshot restore",
+        "--auto-tls=0 --tls-min-version TLS1.2 --cipher-suites= | etcdutl snapshot restore",
         "--discovery-srv example.test | does not support",
         "--client-crl-file crl.pem | use http",
         "--peer-cert-allowed-cn a | use http",
@@ -49,8 +49,7 @@ class AsEtcdCommandTest {
         "--cipher-suites TLS_AES_128_GCM_SHA256 --tls-min-version TLS1.3 | only to TLS 1.2",
         "--tls-min-version TLS1.3 --tls-max-version TLS1.2 | is above",
         "--tls-min-version TLS1.1 | TLS1.2 or TLS1.3",
-        "--force-new-cluster | does not support",
-        "--force-new-cluster | refound",
+        "--force-new-cluster | not a finished restore",
         "--client-cert-auth | use http",
         "--client-cert-auth=yes | true or false",
         "--client-cert-auth false | not a known flag",

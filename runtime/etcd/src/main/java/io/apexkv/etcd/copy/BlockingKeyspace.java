@@ -6,6 +6,7 @@ import io.apexkv.client.history.ChangeFeed;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.client.history.KeyChange;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +57,11 @@ record BlockingKeyspace(HistoryCalls calls) {
 
   static BlockingKeyspace find(HistorySender cluster, String name) throws CallFailed {
     return new BlockingKeyspace(await(then -> HistoryCalls.find(cluster, name, then)));
+  }
+
+  static Optional<HistoryName> lookUp(HistorySender cluster, String name) throws CallFailed {
+    List<HistoryName> all = await(then -> HistoryCalls.list(cluster, then));
+    return all.stream().filter(each -> each.name().equals(name)).findAny();
   }
 
   static <T> T await(Consumer<HistoryCallback<T>> call) throws CallFailed {
@@ -98,7 +105,7 @@ record BlockingKeyspace(HistoryCalls calls) {
   /** The time to live of each lease, in whole seconds. */
   Map<Long, Long> leaseSeconds() throws CallFailed {
     Map<Long, Long> seconds = new HashMap<>();
-    List<LeaseState> leases = await(calls::leases);
+    List<LeaseState> leases = await(calls::leaseTtls);
     leases.forEach(lease -> seconds.put(lease.id(), Math.ceilDiv(lease.timeToLiveMillis(), 1000)));
     return seconds;
   }

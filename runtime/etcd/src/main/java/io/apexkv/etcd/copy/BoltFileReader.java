@@ -75,6 +75,10 @@ final class BoltFileReader {
     return new String(bytes.toArray(ValueLayout.JAVA_BYTE), StandardCharsets.US_ASCII);
   }
 
+  boolean has(String bucket) {
+    return roots.containsKey(bucket);
+  }
+
   /** Visits a bucket in key order. */
   void forEach(String bucket, Visitor visitor) throws IOException {
     MemorySegment root = roots.get(bucket);

@@ -2,14 +2,21 @@ package io.apexkv.etcd.copy;
 
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
+import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Implements the etcd modes of {@code apex import} and {@code apex export}. */
 public final class EtcdCopier {
@@ -19,8 +26,25 @@ public final class EtcdCopier {
    *
    * @param changedKey the first key that the source has changed after the revision, or null. The
    *     end of a lease does not count, because the copy's lease ends too
+   * @param warnings about users or passwords that were not copied
    */
-  public record Copied(long revision, long keys, long leases, byte @Nullable [] changedKey) {}
+  public record Copied(
+      long revision, long keys, long leases, byte @Nullable [] changedKey, List<String> warnings) {}
+
+  /** Where an import writes. */
+  public record Target(HistorySender cluster, UserWriter users, String keyspace) {}
+
+  /** Changes a cluster's user table. */
+  @FunctionalInterface
+  public interface UserWriter {
+    /**
+     * Applies a change with compare-and-swap, and returns when the reachable servers have it.
+     *
+     * @param keyspace the id of the keyspace whose users change
+     * @throws UserMistake with {@link ExitCodes#WRONG_USE} if the cluster refuses the table
+     */
+    void change(int keyspace, UnaryOperator<UserTable> change) throws IOException;
+  }
 
   /** Hears how far a copy is. */
   @FunctionalInterface
@@ -31,21 +55,38 @@ public final class EtcdCopier {
   private EtcdCopier() {}
 
   /** Copies a running etcd into a new keyspace, and compares the two. */
-  public static Copied load(
-      EtcdAddress source, HistorySender cluster, String keyspace, CopyProgress progress)
+  public static Copied load(EtcdAddress source, Target target, CopyProgress progress)
       throws IOException {
     try (EtcdReader reader = new EtcdReader(source)) {
-      return new EtcdImport(reader, cluster, keyspace, progress).run();
+      return new EtcdImport(reader, target, progress).run();
     }
   }
 
   /** Like {@link #load}, from a file of {@code etcdctl snapshot save}. */
-  public static Copied loadSnapshot(
-      Path file, HistorySender cluster, String keyspace, CopyProgress progress) throws IOException {
+  public static Copied loadSnapshot(Path file, Target target, CopyProgress progress)
+      throws IOException {
     progress.show("reading the snapshot", 0, 0);
     try (Arena arena = Arena.ofConfined()) {
-      return new EtcdImport(new EtcdSnapshotReader(file, arena), cluster, keyspace, progress).run();
+      return new EtcdImport(new EtcdSnapshotReader(file, true, arena), target, progress).run();
     }
+  }
+
+  /**
+   * Imports a {@link RestoredDirectory}, or continues the import that any member has begun.
+   *
+   * @throws IOException if the caller should check whether it is still needed, and try again
+   */
+  public static Copied restore(Path directory, Target target) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      var source = new EtcdSnapshotReader(RestoredDirectory.databaseIn(directory), false, arena);
+      return new EtcdImport(source, target, (_, _, _) -> {}).resume();
+    }
+  }
+
+  /** Looks up a history keyspace, also one that an import fills. */
+  public static Optional<HistoryName> find(HistorySender cluster, String keyspace)
+      throws IOException {
+    return BlockingKeyspace.lookUp(cluster, keyspace);
   }
 
   /** Whether a file begins like a snapshot of etcd. */
@@ -54,21 +95,38 @@ public final class EtcdCopier {
   }
 
   /** The endpoint's {@link io.apexkv.etcd.service.SnapshotWriter}. */
-  public static long writeSnapshot(HistoryCalls keyspace, Path file, Runnable onProgress)
+  public static long writeSnapshot(
+      HistoryCalls keyspace, Supplier<EtcdAuth> users, Path file, Runnable onProgress)
       throws IOException {
     return new EtcdExport(new BlockingKeyspace(keyspace), (_, _, _) -> onProgress.run())
-        .writeTo(file)
+        .writeTo(file, users::get)
         .revision;
   }
 
-  /** Writes a keyspace into an empty file, as a snapshot that etcd can restore. */
+  /**
+   * Writes a keyspace into an empty file, as a snapshot that etcd can restore.
+   *
+   * @param users yields the user table; nothing if the caller may not read it
+   */
   public static Copied save(
-      HistorySender cluster, String keyspace, Path file, CopyProgress progress) throws IOException {
+      HistorySender cluster,
+      Supplier<Optional<UserTable>> users,
+      String keyspace,
+      Path file,
+      CopyProgress progress)
+      throws IOException {
     try {
       BlockingKeyspace source = BlockingKeyspace.find(cluster, keyspace);
-      Copied copied = new EtcdExport(source, progress).writeTo(file);
+      int id = source.calls().keyspace();
+      Copied copied =
+          new EtcdExport(source, progress)
+              .writeTo(file, () -> users.get().map(table -> EtcdAuth.of(table, id)).orElse(null));
       return new Copied(
-          copied.revision, copied.keys, copied.leases, source.firstChangeAfter(copied.revision));
+          copied.revision,
+          copied.keys,
+          copied.leases,
+          source.firstChangeAfter(copied.revision),
+          copied.warnings);
     } catch (BlockingKeyspace.CallFailed failed) {
       throw new UserMistake(
           ExitCodes.FAILED,

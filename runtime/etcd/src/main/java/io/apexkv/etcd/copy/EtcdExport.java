@@ -1,16 +1,25 @@
 package io.apexkv.etcd.copy;
 
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.etcd.service.EtcdAuth;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** One export of a keyspace's newest revision as a snapshot of etcd. */
 record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
 
-  /** Does not look for later changes. */
-  EtcdCopier.Copied writeTo(Path file) throws IOException {
+  /**
+   * Does not look for later changes.
+   *
+   * @param users yields null if the caller may not read them
+   */
+  EtcdCopier.Copied writeTo(Path file, Supplier<@Nullable EtcdAuth> users) throws IOException {
     HistoryStatus status = BlockingKeyspace.await(source.calls()::status);
+    EtcdAuth auth = users.get(); // not earlier, or protected keys could lack their protection
     Map<Long, Long> leaseSeconds = source.leaseSeconds();
     try (EtcdSnapshotWriter snapshot = new EtcdSnapshotWriter(file)) {
       source.read(
@@ -22,8 +31,17 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
             }
             progress.show("reading keys", snapshot.keys(), status.keys());
           });
-      snapshot.write(status.revision(), leaseSeconds, progress);
-      return new EtcdCopier.Copied(status.revision(), snapshot.keys(), leaseSeconds.size(), null);
+      snapshot.write(status.revision(), leaseSeconds, auth, progress);
+      return new EtcdCopier.Copied(
+          status.revision(), snapshot.keys(), leaseSeconds.size(), null, warnings(auth));
     }
+  }
+
+  private static List<String> warnings(@Nullable EtcdAuth auth) {
+    return auth == null
+        ? List.of(
+            "The file has no users, so it restores without authentication. To include them, log"
+                + " in with the permission 'backup'.")
+        : UserImport.passwordWarning(auth);
   }
 }

@@ -3,6 +3,7 @@ package io.apexkv.etcd.copy;
 import static io.apexkv.etcd.copy.BlockingKeyspace.await;
 
 import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.KeyVersion;
@@ -25,7 +26,8 @@ import java.util.Set;
 
 /**
  * Imports etcd's data into a new keyspace, which serves no requests until it is complete. So
- * clients never see a partial copy, and the next import replaces an aborted import.
+ * clients never see a partial copy, and the next import replaces an aborted import. The users are
+ * in place before the first key.
  */
 final class EtcdImport {
 
@@ -34,6 +36,7 @@ final class EtcdImport {
 
   private final EtcdSource source;
   private final HistorySender cluster;
+  private final UserImport users;
   private final String name;
   private final EtcdCopier.CopyProgress progress;
 
@@ -43,11 +46,14 @@ final class EtcdImport {
   private int batchBytes;
   private boolean mayBeOpen;
 
-  EtcdImport(
-      EtcdSource source, HistorySender cluster, String name, EtcdCopier.CopyProgress progress) {
+  /** Whether other processes may import the same data into the same keyspace. */
+  private boolean isShared;
+
+  EtcdImport(EtcdSource source, EtcdCopier.Target target, EtcdCopier.CopyProgress progress) {
     this.source = source;
-    this.cluster = cluster;
-    this.name = name;
+    cluster = target.cluster();
+    users = new UserImport(target.users());
+    name = target.keyspace();
     this.progress = progress;
   }
 
@@ -60,7 +66,7 @@ final class EtcdImport {
       mayBeOpen = true;
       BlockingKeyspace.<Long>await(then -> target.open(head.revision(), then));
       compare(new BlockingKeyspace(target), head);
-      return new EtcdCopier.Copied(head.revision(), sent.keys(), leases.size(), changedKey);
+      return copied(head, changedKey);
     } catch (StatusRuntimeException failed) {
       throw sourceError(failed.getStatus());
     } catch (BlockingKeyspace.CallFailed failed) {
@@ -68,27 +74,74 @@ final class EtcdImport {
     }
   }
 
+  /**
+   * Starts or continues an import that other members may run at the same time, from equal data.
+   * Every step is idempotent, and nothing is dropped, because another member may have finished.
+   *
+   * @throws IOException if the caller should check whether it is still needed, and try again
+   */
+  EtcdCopier.Copied resume() throws IOException {
+    isShared = true;
+    EtcdSource.Head head = source.now();
+    HistoryName old = find();
+    HistoryCalls target = old == null ? createForLoading() : new HistoryCalls(cluster, old.id());
+    if (old == null || old.isLoading()) {
+      fill(target, head);
+      BlockingKeyspace.<Long>await(then -> target.open(head.revision(), then));
+    } else {
+      source.read(head.revision(), sent::add);
+    }
+    try {
+      compare(new BlockingKeyspace(target), head);
+    } catch (BlockingKeyspace.CallFailed failed) {
+      if (failed.reason != HistoryFailure.Reason.COMPACTED) { // else it is in use already
+        throw failed;
+      }
+    }
+    return copied(head, null);
+  }
+
+  private EtcdCopier.Copied copied(EtcdSource.Head head, byte @Nullable [] changedKey) {
+    return new EtcdCopier.Copied(
+        head.revision(), sent.keys(), leases.size(), changedKey, users.warnings());
+  }
+
+  private @Nullable HistoryName find() throws BlockingKeyspace.CallFailed {
+    return BlockingKeyspace.lookUp(cluster, name).orElse(null);
+  }
+
   private HistoryCalls create() throws IOException {
-    List<HistoryName> all = await(then -> HistoryCalls.list(cluster, then));
-    for (HistoryName old : all) {
-      if (!old.name().equals(name)) {
-        continue;
-      }
-      if (!old.isLoading()) {
-        throw new UserMistake(
-            "the keyspace " + name + " exists, but an import from etcd makes a new one.",
-            "Give another name. Or stop its endpoints, and delete it with 'apex keyspace drop "
-                + name
-                + "'.");
-      }
+    HistoryName old = find();
+    if (old != null && !old.isLoading()) {
+      throw new UserMistake(
+          "the keyspace " + name + " exists, but an import from etcd makes a new one.",
+          "Give another name. Or stop its endpoints, and delete it with 'apex keyspace drop "
+              + name
+              + "'.");
+    }
+    if (old != null) {
       progress.show("removing an unfinished import", 0, 0);
       await(new HistoryCalls(cluster, old.id())::drop);
     }
+    return createForLoading();
+  }
+
+  private HistoryCalls createForLoading() throws IOException {
     return await(
         then -> HistoryCalls.create(cluster, name, HistoryCalls.USUAL_GRACE_MILLIS, true, then));
   }
 
+  /** An open keyspace refuses loaded keys by itself, but would accept old users and leases. */
+  private void requireUnfinished() throws IOException {
+    if (isShared
+        && BlockingKeyspace.lookUp(cluster, name).filter(HistoryName::isLoading).isEmpty()) {
+      throw new IOException("another member has finished the import");
+    }
+  }
+
   private void fill(HistoryCalls target, EtcdSource.Head head) throws IOException {
+    progress.show("copying users", 0, 0);
+    users.copy(source.auth(), target.keyspace(), this::requireUnfinished);
     progress.show("copying leases", 0, 0);
     for (long lease : source.leases()) {
       grant(target, lease);
@@ -105,7 +158,14 @@ final class EtcdImport {
   private void grant(HistoryCalls target, long lease) throws IOException {
     if (lease != 0 && leases.add(lease)) {
       long seconds = Math.max(BlockingKeyspace.EXPIRED_LEASE_SECONDS, source.leaseSeconds(lease));
-      BlockingKeyspace.<LeaseState>await(then -> target.grant(lease, 1000 * seconds, then));
+      requireUnfinished();
+      try {
+        BlockingKeyspace.<LeaseState>await(then -> target.grant(lease, 1000 * seconds, then));
+      } catch (BlockingKeyspace.CallFailed failed) {
+        if (!isShared || failed.reason != HistoryFailure.Reason.LEASE_EXISTS) {
+          throw failed;
+        }
+      }
     }
   }
 
@@ -154,7 +214,7 @@ final class EtcdImport {
           found.add(version);
           progress.show("comparing", found.keys(), head.keys());
         });
-    if (found.keys() != head.keys() || !found.matches(sent)) {
+    if (found.keys() != head.keys() || !found.finish().equals(sent.finish())) {
       throw stopped(
           "the copy with %s keys differs from etcd with %s".formatted(found.keys(), head.keys()),
           "Do not use it. ");
@@ -194,8 +254,10 @@ final class EtcdImport {
         ExitCodes.FAILED,
         "the import has stopped: " + why + ".",
         remedy
-            + (mayBeOpen
-                ? "Run 'apex keyspace drop " + name + "', and import again."
-                : "The same command starts over."));
+            + (isShared
+                ? "Then restore a new snapshot on every member."
+                : mayBeOpen
+                    ? "Run 'apex keyspace drop " + name + "', and import again."
+                    : "The same command starts over."));
   }
 }

@@ -3,16 +3,23 @@ package io.apexkv.etcd.copy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.tls.TlsContexts;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthRoleListRequest;
+import io.etcd.jetcd.api.AuthUserListRequest;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.SnapshotRequest;
+import io.etcd.jetcd.api.SnapshotResponse;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
@@ -27,6 +34,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.foreign.Arena;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 
@@ -38,6 +50,8 @@ final class EtcdReader implements EtcdSource, AutoCloseable {
 
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
   private static final int TARGET_PAGE_BYTES = 4 << 20;
+
+  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
 
   /** etcd counts all later keys for each page, so short pages are slow. */
   private static final int MAX_PAGE_KEYS = 2048;
@@ -115,6 +129,65 @@ final class EtcdReader implements EtcdSource, AutoCloseable {
         }
         pageKeys = Math.max(1, pageKeys / 8);
       }
+    }
+  }
+
+  /** Only a snapshot has the password hashes, and only root gets them. */
+  @Override
+  public EtcdAuth auth() throws IOException {
+    try {
+      if (call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+                  .getUsersCount()
+              == 0
+          && call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+                  .getRolesCount()
+              == 0) {
+        return EtcdAuth.NONE;
+      }
+      EtcdAuth saved = authOfSnapshot();
+      if (saved != null) {
+        return saved;
+      }
+    } catch (StatusRuntimeException failed) {
+      Status.Code code = failed.getStatus().getCode();
+      if (code == Status.Code.UNIMPLEMENTED) { // an endpoint before version 0.2.0
+        return EtcdAuth.NONE;
+      }
+      if (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {
+        throw failed;
+      }
+    }
+    return isAuthDisabled() ? EtcdAuth.NONE : UserImport.CLOSED;
+  }
+
+  private @Nullable EtcdAuth authOfSnapshot() throws IOException {
+    Path file = Files.createTempFile("apex-import-", ".part");
+    file.toFile().deleteOnExit(); // also after Ctrl-C
+    try (Arena arena = Arena.ofConfined()) {
+      try (OutputStream out = Files.newOutputStream(file)) {
+        Iterator<SnapshotResponse> chunks =
+            ClientCalls.blockingServerStreamingCall(
+                channel,
+                MaintenanceGrpc.getSnapshotMethod(),
+                CallOptions.DEFAULT.withDeadlineAfter(SNAPSHOT_TIMEOUT),
+                SnapshotRequest.getDefaultInstance());
+        while (chunks.hasNext()) {
+          chunks.next().getBlob().writeTo(out);
+        }
+      }
+      return new EtcdSnapshotReader(file, true, arena).auth();
+    } finally {
+      Files.delete(file);
+    }
+  }
+
+  /** False if etcd does not say. */
+  private boolean isAuthDisabled() {
+    try {
+      var status = call(ProtocolExtensions.AUTH_STATUS, Empty.getDefaultInstance());
+      return ProtocolExtensions.number(status, ProtocolExtensions.AUTH_ENABLED) == 0;
+    } catch (StatusRuntimeException refused) {
+      return false;
     }
   }
 

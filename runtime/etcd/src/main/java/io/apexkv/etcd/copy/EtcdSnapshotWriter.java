@@ -1,9 +1,16 @@
 package io.apexkv.etcd.copy;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
 import io.apexkv.client.history.KeyVersion;
+import io.apexkv.etcd.service.EtcdAuth;
+import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.Role;
+import io.etcd.jetcd.api.User;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -25,16 +32,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Writes the file that {@code etcdctl snapshot save} would produce for an etcd compacted at its
  * current revision: a bbolt file, then its SHA-256. Numbers in keys are big-endian.
  *
  * <pre>
- *   bucket   key                           value
- *   key      revision u64 · '_' · sub u64  a KeyValue of the API
- *   lease    id u64                        a message with the id (1) and the TTL in seconds (2)
- *   meta     finishedCompactRev            revision u64 · '_' · 0 u64; etcd resumes from it
+ *   bucket     key                           value
+ *   key        revision u64 · '_' · sub u64  a KeyValue of the API
+ *   lease      id u64                        a message with the id (1) and the TTL in seconds (2)
+ *   meta       finishedCompactRev            revision u64 · '_' · 0 u64; etcd resumes from it
+ *   auth       authEnabled, authRevision     u8, u64
+ *   authUsers  name                          a User of the API
+ *   authRoles  name                          a Role of the API
  * </pre>
  *
  * <p>Keys arrive in key order, but are written in revision order. They are spooled to a temporary
@@ -43,7 +54,9 @@ import java.util.TreeMap;
 final class EtcdSnapshotWriter implements Closeable {
 
   private static final List<String> EMPTY_BUCKETS =
-      List.of("alarm", "auth", "authRoles", "authUsers", "cluster", "members", "members_removed");
+      List.of("alarm", "cluster", "members", "members_removed");
+
+  static final String AUTH_ENABLED = "authEnabled";
 
   private record SpooledKey(long revision, long offset, int bytes) {}
 
@@ -85,10 +98,18 @@ final class EtcdSnapshotWriter implements Closeable {
     return spooledKeys.size();
   }
 
-  void write(long revision, Map<Long, Long> leaseSeconds, EtcdCopier.CopyProgress progress)
+  /**
+   * @param auth null if it is unknown
+   */
+  void write(
+      long revision,
+      Map<Long, Long> leaseSeconds,
+      @Nullable EtcdAuth auth,
+      EtcdCopier.CopyProgress progress)
       throws IOException {
     try (BoltFileWriter bolt = new BoltFileWriter(file)) {
-      writeKeys(bolt, progress);
+      writeKeys(bolt, revision, progress);
+      writeAuth(bolt, auth);
       writeLeases(bolt, leaseSeconds);
       for (String name : List.of("finishedCompactRev", "scheduledCompactRev")) {
         bolt.put(name.getBytes(StandardCharsets.US_ASCII), revisionKey(revision, 0));
@@ -106,7 +127,8 @@ final class EtcdSnapshotWriter implements Closeable {
     Files.write(file, digest.digest(), StandardOpenOption.APPEND);
   }
 
-  private void writeKeys(BoltFileWriter bolt, EtcdCopier.CopyProgress progress) throws IOException {
+  private void writeKeys(BoltFileWriter bolt, long revision, EtcdCopier.CopyProgress progress)
+      throws IOException {
     spooled.flush();
     spooledKeys.sort(Comparator.comparingLong(SpooledKey::revision));
     InputStream messages = Channels.newInputStream(spool);
@@ -118,7 +140,34 @@ final class EtcdSnapshotWriter implements Closeable {
       bolt.put(revisionKey(key.revision, subRevision), messages.readNBytes(key.bytes));
       progress.show("writing the snapshot", i, spooledKeys.size());
     }
+    // etcdutl takes the revision from the last change, so a tombstone without a key marks it.
+    if (revision > (spooledKeys.isEmpty() ? 1 : spooledKeys.getLast().revision)) {
+      bolt.put(Bytes.concat(revisionKey(revision, 0), new byte[] {'t'}), new byte[0]);
+    }
     bolt.endBucket("key");
+  }
+
+  private static void writeAuth(BoltFileWriter bolt, @Nullable EtcdAuth auth) throws IOException {
+    if (auth != null) {
+      bolt.put(
+          AUTH_ENABLED.getBytes(StandardCharsets.US_ASCII),
+          new byte[] {(byte) (auth.isEnabled() ? 1 : 0)});
+      bolt.put("authRevision".getBytes(StandardCharsets.US_ASCII), Longs.toByteArray(1));
+    }
+    bolt.endBucket("auth");
+    writeByName(bolt, "authUsers", auth == null ? List.of() : auth.users(), User::getName);
+    writeByName(bolt, "authRoles", auth == null ? List.of() : auth.roles(), Role::getName);
+  }
+
+  private static <T extends Message> void writeByName(
+      BoltFileWriter bolt, String bucket, List<T> rows, Function<T, ByteString> name)
+      throws IOException {
+    Comparator<T> order =
+        Comparator.comparing(name, ByteString.unsignedLexicographicalComparator());
+    for (T row : rows.stream().sorted(order).toList()) {
+      bolt.put(name.apply(row).toByteArray(), row.toByteArray());
+    }
+    bolt.endBucket(bucket);
   }
 
   private static void writeLeases(BoltFileWriter bolt, Map<Long, Long> leaseSeconds)

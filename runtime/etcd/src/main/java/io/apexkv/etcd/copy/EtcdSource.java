@@ -1,6 +1,7 @@
 package io.apexkv.etcd.copy;
 
 import io.apexkv.client.history.KeyVersion;
+import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.KeyValue;
 import java.io.IOException;
@@ -19,6 +20,10 @@ interface EtcdSource {
 
   /** Reads all keys of a revision that {@link #now} has returned. */
   void read(long revision, BlockingKeyspace.KeySink sink) throws IOException;
+
+  /** The users and roles; null if the source does not say whether it has any. */
+  @Nullable
+  EtcdAuth auth() throws IOException;
 
   List<Long> leases();
 

@@ -4,6 +4,7 @@ import io.apexkv.client.history.KeyVersion;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
 /** A count and an order-sensitive SHA-256 of keys with their values, revisions and leases. */
 final class KeyDigest {
@@ -29,12 +30,17 @@ final class KeyDigest {
     keys++;
   }
 
+  /** Adds data that is no key. */
+  void add(byte[] other) {
+    digest.update(other);
+  }
+
   long keys() {
     return keys;
   }
 
-  /** Finalizes both digests, and compares them. */
-  boolean matches(KeyDigest other) {
-    return MessageDigest.isEqual(digest.digest(), other.digest.digest());
+  /** The hash in hexadecimal. Call it once. */
+  String finish() {
+    return HexFormat.of().formatHex(digest.digest());
   }
 }

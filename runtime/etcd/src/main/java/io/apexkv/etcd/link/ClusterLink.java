@@ -15,6 +15,8 @@ import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.EtcdNames;
+import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionKeys;
@@ -64,6 +66,9 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private volatile int keyspace;
   private volatile boolean isFinding;
 
+  /** The id of the open keyspace. It is served once the users have been polled after it. */
+  private volatile int foundKeyspace;
+
   private ClusterLink(List<String> seeds, String name, LeaderTimeouts timeouts) {
     this.timeouts = timeouts;
     this.seeds = List.copyOf(seeds);
@@ -82,6 +87,14 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
    * @throws UserMistake if the cluster refuses, so that waiting would not help
    */
   public static ClusterLink await(List<String> seeds, String name) throws InterruptedException {
+    return await(seeds, name, false);
+  }
+
+  /**
+   * @param staysClosed whether a dropped keyspace with authentication prevents the creation
+   */
+  public static ClusterLink await(List<String> seeds, String name, boolean staysClosed)
+      throws InterruptedException {
     ClusterLink link;
     try (LeaderPoller first = new LeaderPoller(seeds, _ -> true)) {
       Duration electionTimeout =
@@ -93,7 +106,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
       link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout));
     }
     try {
-      link.begin();
+      link.begin(staysClosed);
       return link;
     } catch (UserMistake | InterruptedException failed) {
       link.close();
@@ -188,12 +201,14 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     }
   }
 
-  private void begin() throws InterruptedException {
+  private void begin(boolean staysClosed) throws InterruptedException {
     keyspace =
         retry(
             () -> {
               leaderStatus = poll.ask();
-              return findOrCreate();
+              int found = findOrCreate(staysClosed);
+              leaderStatus = poll.ask(); // an import may have added users meanwhile
+              return found;
             });
     // Connects all clients now: open connections outlast key files that change before the nodes'.
     clients.forEach(client -> client.submit(ClientRequest.describe(null), _ -> {}));
@@ -226,7 +241,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     }
   }
 
-  private int findOrCreate() throws IOException {
+  private int findOrCreate(boolean staysClosed) throws IOException {
     List<HistoryName> all = resultOf(then -> HistoryCalls.list(this::submit, then));
     for (HistoryName each : all) {
       if (each.name().equals(name)) {
@@ -237,6 +252,9 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
       }
     }
     requireNoSalvaged(all);
+    if (staysClosed) {
+      requireNoProtectedDrop(all);
+    }
     HistoryCalls created =
         resultOf(
             then ->
@@ -267,6 +285,28 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     }
   }
 
+  /** The users of a dropped keyspace stay in the table. */
+  private void requireNoProtectedDrop(List<HistoryName> all) throws IOException {
+    List<String> ofExisting = all.stream().map(each -> EtcdNames.authEnabled(each.id())).toList();
+    if (leaderStatus().users().roles().stream()
+        .map(RoleRow::name)
+        .anyMatch(role -> role.matches("etcd\\d+-auth-enabled") && !ofExisting.contains(role))) {
+      throw new IOException(
+          ("the keyspace '%1$s' was dropped, and had authentication. Import a snapshot. To start"
+                  + " empty and without authentication: 'apex keyspace create %1$s --kind history'")
+              .formatted(name));
+    }
+  }
+
+  /** 0 if the keyspace is missing, or an import fills it. */
+  private static int openId(List<HistoryName> all, String name) {
+    return all.stream()
+        .filter(each -> each.name().equals(name) && !each.isLoading())
+        .mapToInt(HistoryName::id)
+        .findAny()
+        .orElse(0);
+  }
+
   private static <T> T resultOf(Consumer<HistoryCallback<T>> call) throws IOException {
     CompletableFuture<T> result = new CompletableFuture<>();
     CompletableFuture<HistoryFailure> failed = new CompletableFuture<>();
@@ -287,7 +327,9 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     OutageLogger errorLog = new OutageLogger();
     while (!Thread.currentThread().isInterrupted()) {
       try {
+        int found = foundKeyspace;
         leaderStatus = poll.ask();
+        keyspace = found == 0 ? keyspace : found;
         errorLog.clear();
         refreshKeyspaceId();
       } catch (IOException | UserMistake failed) {
@@ -301,12 +343,11 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private void refreshKeyspaceId() {
     if (!isFinding) {
       isFinding = true;
-      HistoryCalls.find(
+      HistoryCalls.list(
           reads::submit,
-          name,
           HistoryCallback.of(
-              found -> {
-                keyspace = found.keyspace();
+              all -> {
+                foundKeyspace = openId(all, name);
                 isFinding = false;
               },
               _ -> isFinding = false));

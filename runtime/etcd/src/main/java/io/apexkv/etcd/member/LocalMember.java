@@ -86,7 +86,7 @@ public final class LocalMember implements AutoCloseable {
     if (report.map().identity().lineage() == 0) {
       throw new IOException("the node has no cluster map yet");
     }
-    store = new MemberStore(link.history(MemberStore.KEYSPACE), report.map().identity().lineage());
+    store = new MemberStore(link.history(MemberTable.KEYSPACE), report.map().identity().lineage());
     try {
       store.keyspace().status();
     } catch (FailedException missing) { // not always, because a full store refuses the write

@@ -36,7 +36,7 @@ public final class MemberJoin {
       throws IOException {
     try (ApexClient client = NodeConnector.client(peers).timeout(TIMEOUT).build()) {
       List<ClusterMember> rows =
-          new MemberStore(client.history(MemberStore.KEYSPACE), lineage).read().join().rows();
+          new MemberStore(client.history(MemberTable.KEYSPACE), lineage).read().join().rows();
       if (rows.stream().noneMatch(row -> row.server() == 0 && row.address().equals(address))) {
         throw new UserMistake(
             "the data directory is empty, but the cluster has no unstarted member at "

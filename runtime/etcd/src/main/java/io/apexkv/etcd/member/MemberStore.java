@@ -14,8 +14,6 @@ import java.util.stream.Collectors;
  * lineage, so a restored cluster starts without rows.
  */
 record MemberStore(HistoryKeyspace keyspace, long lineage) {
-  static final String KEYSPACE = "etcd-members";
-
   /**
    * @param revision 0 if nothing is stored
    */

@@ -31,6 +31,10 @@ import java.util.Set;
  * @param rows includes removed members whose servers are still in the map
  */
 public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember> rows) {
+
+  /** Stores the rows. A member creates it just before the cluster serves its first call. */
+  public static final String KEYSPACE = "etcd-members";
+
   /**
    * @param scheme of peer URLs, such as "https://"
    */

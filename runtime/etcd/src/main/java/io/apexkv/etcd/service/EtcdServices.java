@@ -138,7 +138,7 @@ public final class EtcdServices {
     add(MaintenanceGrpc.getDefragmentMethod(), status::defragment);
     add(
         MaintenanceGrpc.getSnapshotMethod(),
-        logins.afterRehash(new SnapshotService(link, scheduler, snapshots)::snapshot));
+        logins.afterRehash(new SnapshotService(link, served, snapshots)::snapshot));
     if (local == null) {
       add(MaintenanceGrpc.getStatusMethod(), status::status);
       add(MaintenanceGrpc.getAlarmMethod(), status::alarm);
@@ -195,7 +195,7 @@ public final class EtcdServices {
     boolean outlastsOutages =
         List.of("Watch", "MemberList").contains(name)
             || (served.serializableReads != null
-                && List.of("Range", "RangeStream", "Txn", "Status").contains(name));
+                && List.of("Range", "RangeStream", "Txn", "Status", "Snapshot").contains(name));
     Consumer<CallerAuthorizer> authorize =
         switch (name) {
           case "Authenticate" -> _ -> {};

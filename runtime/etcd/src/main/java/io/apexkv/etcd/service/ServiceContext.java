@@ -121,8 +121,8 @@ final class ServiceContext {
             memory.maxBytesPerCall() / MAX_FEEDS,
             ticksOf(settings.progressInterval()),
             ticksOf(timeouts.streams()));
-    leaderStatus = link.leaderStatus();
     keyspace = link.keyspace();
+    leaderStatus = link.leaderStatus();
     hub = newHub();
     compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
     scheduler.schedule(TICK, this::tick);
@@ -303,12 +303,13 @@ final class ServiceContext {
     }
     scheduler.schedule(TICK, this::tick); // first, so that an exception does not end the ticks
     LeaderStatus before = leaderStatus;
+    int linked = link.keyspace(); // first, so that the users are at least as new
     leaderStatus = link.leaderStatus();
     silentTicks = leaderStatus.askedNanos() == before.askedNanos() ? silentTicks + 1 : 0;
     leaderChanges += leaderStatus.term() == before.term() ? 0 : 1;
-    if (link.keyspace() != keyspace) {
+    if (linked != keyspace) {
       List.copyOf(longLivedCalls.keySet()).forEach(call -> call.end(EtcdErrors.NO_KEYSPACE));
-      keyspace = link.keyspace();
+      keyspace = linked;
       hub = newHub();
       compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
       authorizers.clear();

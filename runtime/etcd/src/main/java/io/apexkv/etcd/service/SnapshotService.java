@@ -1,6 +1,8 @@
 package io.apexkv.etcd.service;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.kernel.users.Permission;
@@ -20,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * etcd's Snapshot RPC. A bbolt file is not written front to back, so a worker thread builds it in
  * the temporary directory and then streams it. Snapshots run one at a time, to bound that space.
+ * Without a leader it reads one replica, like a serializable read.
  */
 final class SnapshotService {
 
@@ -31,10 +34,12 @@ final class SnapshotService {
 
   private final Executor worker;
   private final ClusterAccess link;
+  private final ServiceContext served;
   private final SnapshotWriter writer;
 
-  SnapshotService(ClusterAccess link, Scheduler scheduler, SnapshotWriter writer) {
-    worker = scheduler.newWorker("etcd-snapshot");
+  SnapshotService(ClusterAccess link, ServiceContext served, SnapshotWriter writer) {
+    this.served = served;
+    worker = served.scheduler.newWorker("etcd-snapshot");
     this.link = link;
     this.writer = writer;
   }
@@ -54,12 +59,28 @@ final class SnapshotService {
 
     private final EtcdCall<SnapshotResponse> call;
     private final HistoryCalls keyspace;
+    private final boolean hasHashes;
     private final Semaphore sent = new Semaphore(0);
     private volatile boolean isCancelled;
 
     Transfer(EtcdCall<SnapshotResponse> call) {
       this.call = call;
-      keyspace = new HistoryCalls(link::submit, call.keyspace().keyspace());
+      keyspace = new HistoryCalls(this::read, call.keyspace().keyspace());
+      hasHashes = call.authorizer().mayReadHashes();
+    }
+
+    private void read(ClientRequest request, Completion completion) {
+      SerializableReads reads = served.serializableReads;
+      if (reads == null) {
+        link.submit(request, completion);
+      } else {
+        served.later(() -> reads.submit(request, completion));
+      }
+    }
+
+    private EtcdAuth users() {
+      EtcdAuth all = EtcdAuth.of(link.leaderStatus().users(), keyspace.keyspace());
+      return hasHashes ? all : all.withoutPasswords();
     }
 
     void cancel() {
@@ -88,7 +109,7 @@ final class SnapshotService {
 
     private void writeAndSend(Path file) throws IOException {
       try (InputStream in = Files.newInputStream(file)) {
-        long revision = writer.write(keyspace, file, this::requireActive);
+        long revision = writer.write(keyspace, this::users, file, this::requireActive);
         long bytes = Files.size(file);
         Files.delete(file); // so that a crash during a slow transfer leaves nothing behind
         for (long left = bytes; left > 0; left -= CHUNK_BYTES) {

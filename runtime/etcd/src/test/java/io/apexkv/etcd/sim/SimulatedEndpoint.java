@@ -87,7 +87,7 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
             settings,
             new MemberDirectory(this),
             null,
-            (_, _, _) -> {
+            (_, _, _, _) -> {
               throw new UnsupportedOperationException("snapshots are not simulated");
             });
     poll();

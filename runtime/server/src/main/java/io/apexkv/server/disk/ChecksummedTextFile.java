@@ -3,8 +3,11 @@ package io.apexkv.server.disk;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -34,6 +37,15 @@ public final class ChecksummedTextFile {
   /** Replaces the file with whole lines of text. After a crash it may be damaged. */
   public static void write(Path file, String text) throws IOException {
     Files.writeString(file, text + lastLine(text), ISO_8859_1);
+  }
+
+  /** Like {@link #write}, but the file survives a crash once this returns. */
+  public static void writeDurably(Path file, String text) throws IOException {
+    write(file, text);
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
+    FileWrites.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
   }
 
   private static String lastLine(String text) {

@@ -1,0 +1,105 @@
+package io.apexkv.cli.asetcd;
+
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterClient;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.cli.users.UserClient;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.copy.EtcdCopier;
+import io.apexkv.etcd.copy.RestoredDirectory;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.OutageLogger;
+import io.apexkv.etcd.member.MemberTable;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.users.ClosedPort;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.RevisionKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fills a cluster whose founders have started on the output of {@code etcdutl snapshot restore}.
+ * They all have the same data, so whoever leads continues the import.
+ *
+ * <p>The member that has verified the import proceeds, and creates the member table. That table is
+ * the cluster's durable record that the restore is over, and the others wait for it.
+ *
+ * @param node where this process reaches its node
+ */
+record SnapshotRestore(Path directory, String node, String keyspace) {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestore.class);
+
+  /** Returns once the keyspace may be served. */
+  void run() throws InterruptedException {
+    OutageLogger waits = new OutageLogger();
+    try (ApexClient client = NodeConnector.client(List.of(node)).build()) {
+      while (true) {
+        try {
+          if (isOver(client::submit) || tryImport(client::submit)) {
+            return;
+          }
+        } catch (IOException failed) {
+          waits.note("the snapshot is not restored yet: " + failed.getMessage());
+        }
+        Thread.sleep(ClusterLink.POLL_INTERVAL);
+      }
+    }
+  }
+
+  private static boolean isOver(HistorySender cluster) throws IOException {
+    return EtcdCopier.find(cluster, MemberTable.KEYSPACE).isPresent();
+  }
+
+  /** False if this member is not the leader. */
+  private boolean tryImport(HistorySender cluster) throws IOException {
+    MapReport report;
+    try (NodeConnection own = AdminClient.of(node, ClusterClient.RESPONSE_TIMEOUT).connect()) {
+      GroupReport group = own.group(RevisionKeys.GROUP);
+      if (group == null || group.leader() != own.describe().node()) {
+        return false;
+      }
+      report = own.map();
+    }
+    if (FeatureGate.ETCD_USERS.isOpenAt(report.programLevel())
+        && !report.map().allows(FeatureGate.ETCD_USERS)) {
+      throw new IOException("etcd's users need a level that the cluster has not reached");
+    }
+    if (!Files.exists(RestoredDirectory.databaseIn(directory))) {
+      throw new UserMistake(
+          "the restore is unfinished, but '" + directory + "' no longer has etcd's database.",
+          "Put the folder member back, or restore the snapshot again on every member.");
+    }
+    LOG.info("imports the snapshot in '{}'", directory);
+    boolean closesPort = report.map().allows(FeatureGate.CLOSED_PEER_PORT);
+    EtcdCopier.UserWriter users =
+        (id, change) ->
+            changeUsers(closesPort ? table -> ClosedPort.follow(change.apply(table), id) : change);
+    EtcdCopier.Copied copied =
+        EtcdCopier.restore(directory, new EtcdCopier.Target(cluster, users, keyspace));
+    copied.warnings().forEach(LOG::warn);
+    LOG.info("has restored {} keys at revision {}", copied.keys(), copied.revision());
+    return true;
+  }
+
+  private void changeUsers(UnaryOperator<UserTable> change) throws IOException {
+    try {
+      var _ = new UserClient(List.of(node)).change(change);
+    } catch (UserMistake failed) {
+      if (failed.exitCode() == ExitCodes.WRONG_USE) {
+        throw failed;
+      }
+      throw new IOException(failed.getMessage(), failed);
+    }
+  }
+}
