@@ -32,7 +32,7 @@ final class EtcdFlags {
           client-cert-allowed-cn client-cert-allowed-hostname peer-cert-allowed-cn peer-auto-tls
           peer-cert-allowed-hostname peer-client-cert-file peer-client-key-file host-whitelist cors
           self-signed-cert-validity enable-grpc-gateway max-concurrent-streams max-request-bytes
-          peer-skip-client-san-verification
+          peer-skip-client-san-verification force-new-cluster
           """);
 
   /** Ignoring these weakens no protection. */
@@ -75,7 +75,7 @@ final class EtcdFlags {
   private static final Set<String> REFUSED =
       words(
           """
-          ca-file= peer-ca-file= force-new-cluster=false proxy=off
+          ca-file= peer-ca-file= proxy=off
           discovery= discovery-srv= discovery-srv-name= discovery-proxy= discovery-token=
           discovery-endpoints=
           """);
@@ -201,10 +201,7 @@ final class EtcdFlags {
     if (isRefused(name) && !REFUSED.contains(name + "=" + value)) {
       throw new UserMistake(
           "--" + name + " is '" + value + "', which ApexKV does not support.",
-          (name.equals("force-new-cluster")
-                  ? "After a loss of quorum, start without it, and run 'apex refound'. "
-                  : "Leave it out if you can do without it. ")
-              + SEE);
+          "Leave it out if you can do without it. " + SEE);
     }
     if (!SUPPORTED.contains(name) && !isRefused(name)) {
       ignored.add("--" + name);
