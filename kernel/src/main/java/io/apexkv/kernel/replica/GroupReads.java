@@ -83,14 +83,14 @@ public final class GroupReads implements Applier.Reads {
 
   /** Registers a step of a cross-partition read. Its VALIDATE confirms leadership for all steps. */
   public void addStep(Request request, ReadStep step, ReadSet set, ByteBuffer frame, int payload) {
-    boolean isValidating = step.code() != ReadStep.COLLECT;
-    long tickIndex = ticks.indexForStep(request, applier.applied(), set, isValidating);
+    boolean seesExpiry = step.code() == ReadStep.VALIDATE;
+    long tickIndex = ticks.indexForStep(request, applier.applied(), set, seesExpiry);
     if (tickIndex == ExpiryTicks.REFUSED) {
       answers.error(request, NO_TICK);
       return;
     }
     int slot = keep(request, frame, payload, ReadStep.CLAUSES);
-    if (isValidating || !raft.leadsUpToDate()) {
+    if (step.code() != ReadStep.COLLECT || !raft.leadsUpToDate()) {
       raft.registerRead(clock.nowNanos(), tickIndex, slot);
     } else {
       waiting.add(Math.max(tickIndex, raft.view().commitIndex()), slot);

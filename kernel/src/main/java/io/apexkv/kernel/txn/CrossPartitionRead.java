@@ -5,7 +5,6 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.txn.StepCalls.Reply;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
-import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.ReadStep;
@@ -24,6 +23,10 @@ final class CrossPartitionRead {
   private static final long MIN_BACKOFF_NANOS = 1_000_000;
   private static final long MAX_BACKOFF_NANOS = 20_000_000;
   private static final int MAX_EXPIRED_ROUNDS = 4;
+
+  /** A read that loses its results, as to a new leader, makes progress this many times. */
+  private static final int MAX_PASSES = 4;
+
   private static final String TIMED_OUT =
       "BUSY: the read did not finish, because a partition has no stable leader or its keys kept"
           + " changing; try again";
@@ -44,7 +47,7 @@ final class CrossPartitionRead {
   private long deadlineNanos;
   private long retryNanos = Long.MAX_VALUE;
   private String timeoutError = TIMED_OUT;
-  private int mostCollected;
+  private int pagedResults;
   private int expiredRounds;
   private boolean ignoresExpiry;
   private boolean holdsKeys;
@@ -114,7 +117,6 @@ final class CrossPartitionRead {
   /** The reads before it end or time out, so its first wait needs no timeout. */
   private void awaitMemory() {
     if (!hasWaitedForMemory) {
-      mostCollected = 0;
       extendDeadline();
     }
     waitsForMemory = !coordinator.takeLargeTurn(this);
@@ -144,7 +146,6 @@ final class CrossPartitionRead {
     }
     part.isLocked = ErrorCause.TXN_CONFLICT.matches(reply.error());
     if (part.isLocked) {
-      holdsKeys = true;
       backsOff |= part.hold != Hold.NONE;
     } else if (reply.code() == ClientAnswer.ERROR) {
       refused(reply.error());
@@ -178,9 +179,10 @@ final class CrossPartitionRead {
     validParts += code != ReadStep.COLLECT && status == ReadStep.UNCHANGED ? 1 : 0;
     expiredParts += code == ReadStep.VALIDATE && status == ReadStep.EXPIRED ? 1 : 0;
     if (status == ReadStep.PARTIAL) {
-      backsOff |= page.capacity() == ReadStep.PAGE_HEAD_BYTES; // the leader lacks memory
-      if (plan.collected() > mostCollected) {
-        mostCollected = plan.collected();
+      int count = page.getShort(1);
+      backsOff |= count == 0; // the leader lacks memory
+      pagedResults += count;
+      if (count > 0 && pagedResults <= MAX_PASSES * plan.clauses()) {
         extendDeadline();
       }
     }
@@ -196,7 +198,7 @@ final class CrossPartitionRead {
 
   /** Like the GETs that it replaces, a long read times out only if it makes no progress. */
   private void extendDeadline() {
-    if (request.command == ClientCommand.LONG_READ) {
+    if (coordinator.mayExtend(request)) {
       deadlineNanos = clock.nowNanos() + timeoutNanos;
     }
   }
@@ -208,6 +210,7 @@ final class CrossPartitionRead {
       coordinator.answer(this, results);
       return;
     }
+    holdsKeys |= plan.waitsOnlyForIntents();
     for (ReadPart part : plan.parts) {
       if (!part.isOpen) {
         clear(part);

@@ -132,6 +132,12 @@ public final class ReadCoordinator {
     longResults.sendNext(request);
   }
 
+  boolean mayExtend(Request request) {
+    return request.command == ClientCommand.LONG_READ
+        && life.state() != NodeState.STOPPING
+        && !admission.hasLeft(request.origin);
+  }
+
   /** Counts collected results; negative bytes release them. */
   void count(CrossPartitionRead read, long bytes) {
     read.resultBytes += bytes;

@@ -50,6 +50,11 @@ final class ReadPlan {
     return parts.stream().mapToInt(ReadPart::collected).sum();
   }
 
+  /** Whether some parts have met an intent, and all others are complete. */
+  boolean waitsOnlyForIntents() {
+    return !isComplete() && parts.stream().allMatch(part -> part.isLocked || part.isComplete());
+  }
+
   boolean isComplete() {
     for (ReadPart part : parts) {
       if (!part.isComplete()) {

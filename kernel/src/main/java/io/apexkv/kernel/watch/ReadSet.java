@@ -28,6 +28,10 @@ public final class ReadSet {
   final long id;
   final long group;
   final long[] hashes;
+
+  /** By clause: the one before it with the same hash, or -1. */
+  final int[] previous;
+
   ReadStep.Hold hold = ReadStep.Hold.NONE;
   long heldSinceNanos;
   long lastStepNanos;
@@ -57,6 +61,7 @@ public final class ReadSet {
     epoch = history.jumps();
     pageClauses = clauses.count();
     hashes = new long[clauses.count()];
+    previous = new int[clauses.count()];
     expiryMillis = new long[clauses.count()];
     Arrays.fill(expiryMillis, Items.NEVER);
     boolean hasTtlClause = false;
@@ -130,21 +135,20 @@ public final class ReadSet {
   }
 
   /** Removing a key that has expired is no write. */
-  void changed(long hash, boolean isRemoved) {
-    for (int i = 0; i < hashes.length; i++) {
-      if (hashes[i] == hash
-          && (!isRemoved || renewed.get(i) || expiryMillis[i] > history.logTimeMillis())) {
+  void changed(int lastClause, boolean isRemoved) {
+    for (int i = lastClause; i >= 0; i = previous[i]) {
+      if (!isRemoved || renewed.get(i) || expiryMillis[i] > history.logTimeMillis()) {
         stale.set(i);
       }
     }
   }
 
   /** No hold can delay the renewal of a lease, so it counts only if it may change a result. */
-  void renewed(long hash, long newExpiryMillis) {
-    for (int i = 0; i < hashes.length; i++) {
-      if (hashes[i] == hash && (readsTtl(i) || expiryMillis[i] == EXPIRED)) {
+  void renewed(int lastClause, long newExpiryMillis) {
+    for (int i = lastClause; i >= 0; i = previous[i]) {
+      if (readsTtl(i) || expiryMillis[i] == EXPIRED) {
         stale.set(i);
-      } else if (hashes[i] == hash) {
+      } else {
         renewed.set(i);
         expiryMillis[i] = Math.min(expiryMillis[i], newExpiryMillis);
       }

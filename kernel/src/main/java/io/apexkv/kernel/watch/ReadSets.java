@@ -25,11 +25,14 @@ public final class ReadSets {
   /** Less than the second after which a leader refuses a client library's write. */
   private static final long MAX_HOLD_NANOS = 750_000_000;
 
+  /** A set with a key, and the last clause that names it. */
+  private record Reader(ReadSet set, int clause) {}
+
   private final KernelClock clock;
   private final long holdNanos;
   private final long timeoutNanos;
   private final LongMap<ReadSet> byId = new LongMap<>();
-  private final LongMap<List<ReadSet>> byHash = new LongMap<>();
+  private final LongMap<List<Reader>> byHash = new LongMap<>();
   private final LongLongMap holdsByGroup = new LongLongMap(0);
   private long bytes;
   private long sweepNanos = Long.MIN_VALUE;
@@ -63,15 +66,16 @@ public final class ReadSets {
     bytes += bytesOf(clauses);
     ReadSet set = new ReadSet(id, clauses, engine, history);
     Check.that(byId.put(id, set) == null, "a read set is opened once");
-    for (long hash : set.hashes) {
-      List<ReadSet> readers = byHash.get(hash);
+    for (int i = 0; i < set.hashes.length; i++) {
+      long hash = set.hashes[i];
+      List<Reader> readers = byHash.get(hash);
       if (readers == null) {
         readers = new ArrayList<>(1);
         byHash.put(hash, readers);
       }
-      if (readers.isEmpty() || !readers.getLast().equals(set)) {
-        readers.add(set);
-      }
+      boolean isRepeated = !readers.isEmpty() && readers.getLast().set.equals(set);
+      set.previous[i] = isRepeated ? readers.removeLast().clause : -1;
+      readers.add(new Reader(set, i));
     }
     return set;
   }
@@ -107,24 +111,24 @@ public final class ReadSets {
     setHold(set, ReadStep.Hold.NONE);
     bytes -= bytesOf(set.clauses);
     for (long hash : set.hashes) {
-      List<ReadSet> readers = byHash.get(hash);
-      if (readers != null && readers.remove(set) && readers.isEmpty()) {
+      List<Reader> readers = byHash.get(hash);
+      if (readers != null && readers.removeIf(each -> each.set.equals(set)) && readers.isEmpty()) {
         byHash.remove(hash);
       }
     }
   }
 
   void changed(long hash, boolean isRemoved) {
-    List<ReadSet> readers = byHash.isEmpty() ? null : byHash.get(hash);
+    List<Reader> readers = byHash.isEmpty() ? null : byHash.get(hash);
     for (int i = 0; readers != null && i < readers.size(); i++) {
-      readers.get(i).changed(hash, isRemoved);
+      readers.get(i).set.changed(readers.get(i).clause, isRemoved);
     }
   }
 
   void renewed(long hash, long expiryMillis) {
-    List<ReadSet> readers = byHash.isEmpty() ? null : byHash.get(hash);
+    List<Reader> readers = byHash.isEmpty() ? null : byHash.get(hash);
     for (int i = 0; readers != null && i < readers.size(); i++) {
-      readers.get(i).renewed(hash, expiryMillis);
+      readers.get(i).set.renewed(readers.get(i).clause, expiryMillis);
     }
   }
 
@@ -134,9 +138,9 @@ public final class ReadSets {
 
   /** Whether a hold on a key delays a writer that has waited since this time. */
   public boolean holds(long group, long hash, long sinceNanos, boolean hasLocks) {
-    List<ReadSet> readers = byHash.get(hash);
+    List<Reader> readers = byHash.get(hash);
     for (int i = 0; readers != null && i < readers.size(); i++) {
-      if (delays(readers.get(i), group, sinceNanos, hasLocks)) {
+      if (delays(readers.get(i).set, group, sinceNanos, hasLocks)) {
         return true;
       }
     }

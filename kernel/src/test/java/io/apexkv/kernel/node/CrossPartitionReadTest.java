@@ -326,8 +326,9 @@ final class CrossPartitionReadTest {
     assertEquals('v', results.get(results.limit() - 1));
   }
 
-  @Test
-  void aWideReadOutlastsASlowDiskAndItsWriters() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWideReadOutlastsASlowDiskAndItsWriters(boolean losesLeader) {
     restartWithTables(Knobs.DEFAULT.with(Knob.MULTI_GET_LOOKUPS, 1));
     String value = "x".repeat(2000);
     for (int i = 1; i <= 100; i++) {
@@ -343,12 +344,24 @@ final class CrossPartitionReadTest {
             millis -> {
               cluster.server(2).tableReadsHeld = millis % 150 != 0;
               tookMillis[0] = millis;
+              if (losesLeader && millis == 4000) {
+                operator.client(1).send(ClientCommand.TRANSFER_LEADER, new Payload().u64(1).u64(3));
+              }
             });
     cluster.server(2).tableReadsHeld = false;
     assertTrue(tookMillis[0] > Timing.LATE_ANSWER_NANOS / 1_000_000);
     for (int i = 1; i <= 100; i++) {
       assertEquals(List.of("v", value), List.of(nextValue(results), nextValue(results)));
     }
+  }
+
+  @Test
+  void aWriteChangesEveryClauseOfItsKey() {
+    MiniClient reader = collect("GET $2; GET $1; GET $2");
+    run("PUT $2 a");
+    validate();
+    validate();
+    assertEquals("THEN a absent a", MiniTransaction.answer(reader));
   }
 
   @Test

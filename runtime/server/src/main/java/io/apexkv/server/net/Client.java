@@ -4,6 +4,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.access.AuthContext;
@@ -214,6 +215,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   public void request(ByteBuffer frame, int offset, int length) {
     if (owed > 0 || (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0) {
       lateAtNanos = NEVER; // it does not wait for each answer, or knows answers by their numbers
+    } else if (ClientFrame.command(frame, offset) == ClientCommand.LONG_READ) {
+      lateAtNanos = NEVER;
     }
     if (CommandAudit.isAudited(frame, offset, length)) {
       audit().request(frame, offset, length);
