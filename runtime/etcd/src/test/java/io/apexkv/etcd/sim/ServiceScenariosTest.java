@@ -51,7 +51,7 @@ class ServiceScenariosTest {
     assertTrue(watch.isOpen());
     sim.run(1_000);
     assertFalse(isHealthy(sim));
-    assertEquals("etcdserver: no leader", watch.status.getDescription());
+    assertEquals("etcdserver: no leader", watch.endStatus().getDescription());
   }
 
   private static boolean isHealthy(Simulation sim) {
@@ -97,7 +97,7 @@ class ServiceScenariosTest {
     sim.run(10_900);
     var call = endpoint.call(KVGrpc.getPutMethod(), ROOT, Watchers.put("a", ""));
     sim.run(2_000);
-    assertEquals(Status.Code.UNAVAILABLE, call.status.getCode());
+    assertEquals(Status.Code.UNAVAILABLE, call.endStatus().getCode());
   }
 
   /** Lease 1 holds the lock. */
@@ -158,7 +158,7 @@ class ServiceScenariosTest {
     assertEquals(Status.OK, retry.status);
     unlock(sim, 2);
     sim.run(21_000);
-    assertEquals("mutex: session is expired", abandoned.status.getDescription());
+    assertEquals("mutex: session is expired", abandoned.endStatus().getDescription());
     assertNull(sim.audit.get("door/2"));
   }
 

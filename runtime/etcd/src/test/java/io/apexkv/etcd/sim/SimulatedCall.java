@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 
@@ -90,13 +91,12 @@ final class SimulatedCall<Q extends Message, R extends Message> implements Outbo
     toClient.pause(millis);
   }
 
-  boolean isOpen() {
-    return status == null;
+  Status endStatus() {
+    return Objects.requireNonNull(status, "the call is still open");
   }
 
-  /** Whether the endpoint has seen the call's end. */
-  boolean isClosed() {
-    return isClosed || endpoint.isKilled;
+  boolean isOpen() {
+    return status == null;
   }
 
   void disconnect(Status reason) {
