@@ -137,7 +137,6 @@ class CallersLikeEtcdTest {
         callers.withoutAuthentication(() -> data(callers, 50));
       }
     }
-    System.out.println(during.seen);
     assertTrue(
         ROUNDS < 40 || during.seen.size() == CallsDuringChanges.CASES,
         () -> "each case must occur: " + during.seen);
