@@ -12,6 +12,7 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.RevisionRow;
@@ -70,7 +71,10 @@ final class EtcdImport {
     } catch (StatusRuntimeException failed) {
       throw sourceError(failed.getStatus());
     } catch (BlockingKeyspace.CallFailed failed) {
-      throw stopped(failed.getMessage(), "");
+      boolean isDenied = ErrorCause.NOT_ALLOWED.matches(String.valueOf(failed.getMessage()));
+      throw stopped(
+          failed.getMessage(),
+          isDenied ? "Log in as an admin; for as-etcd, give --user root. " : "");
     }
   }
 
