@@ -154,9 +154,12 @@ class EndpointRightsTest {
     try (EtcdEndpoint open = own.anotherEndpoint(Arrays.copyOf(optionsFor(certs), 2));
         RawEtcd client = connect(open, certs, certs, "root")) {
       for (var method : open.services().methods().values()) {
+        if (method.getFullMethodName().equals("grpc.health.v1.Health/Watch")) {
+          continue; // it is open to all, and never ends
+        }
         String expected =
             switch (String.valueOf(method.getBareMethodName())) {
-              case "Check" -> "OK";
+              case "Check", "List" -> "OK";
               case "Authenticate" ->
                   "FAILED_PRECONDITION: etcdserver: authentication is not enabled";
               default -> DENIED;
