@@ -31,7 +31,7 @@ final class BankClient extends SimClient {
   /** A burst lasts this long before its fault, and as long after it. */
   private static final long BURST_NANOS = 15_000_000;
 
-  private static final int WIDE_AUDIT_ODDS = 16;
+  private static final int WIDE_AUDIT_ODDS = 6;
 
   private final Bank bank;
   private final Prng prng;
@@ -107,7 +107,12 @@ final class BankClient extends SimClient {
   /** Any node coordinates a LONG_READ, as for its Redis clients. */
   private void auditAnywhere() {
     if (prng.below(WIDE_AUDIT_ODDS) == 0) {
-      send(bank.writeExpiring(1L << prng.below(4)), _ -> longRead(bank.readExpiring()));
+      send(
+          bank.writeExpiring(1L << prng.below(4)),
+          _ -> {
+            burst(account(), world.nowNanos() + 2 * BURST_NANOS);
+            later(1 + prng.below(BURST_NANOS), () -> longRead(bank.readExpiring()));
+          });
     } else {
       longRead(new Transaction());
     }
