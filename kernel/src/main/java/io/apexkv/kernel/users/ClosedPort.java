@@ -1,10 +1,10 @@
 package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state in which etcd's authentication also protects the nodes' ports, which are the peer ports

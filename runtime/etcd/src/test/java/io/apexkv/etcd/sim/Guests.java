@@ -175,6 +175,7 @@ final class Guests implements Workload {
   @Override
   public void finish() {
     long start = sim.now();
-    sim.await("granted-watch-progress", () -> Arrays.stream(lastEventAt).allMatch(at -> at > start));
+    sim.await(
+        "granted-watch-progress", () -> Arrays.stream(lastEventAt).allMatch(at -> at > start));
   }
 }
