@@ -5,6 +5,7 @@ import static io.apexkv.cli.etcd.RawEtcd.eventually;
 import static io.apexkv.cli.etcd.RawEtcd.range;
 import static io.apexkv.cli.etcd.RawEtcd.statusOf;
 import static io.apexkv.cli.etcd.RawEtcd.watching;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,10 +17,14 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -175,19 +180,46 @@ class ClientPortTest {
     }
   }
 
-  /** Each stream could buffer 512 KiB, and all together 50 MiB. */
+  /** Private copies would take 50 MiB, and the budget is 16 MiB. */
   @Test
-  void stalledStreamsStayWithinTheirMemoryAndOthersContinue() throws Exception {
+  void stalledStreamsShareTheirEventsAndMissNone() throws Exception {
     try (RawEtcd stalling = new RawEtcd(own.endpoint.url());
         RawWatches quick = client.watch(watching("stall/"))) {
+      List<RawWatches> stalled = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
-        var _ = stalling.watch(watching("stall/"));
+        stalled.add(stalling.watch(watching("stall/")));
       }
-      for (int i = 0; i < 4; i++) {
-        long revision = client.put("stall/" + i, VALUE);
-        assertEquals(revision, quick.next().getEvents(0).getKv().getModRevision());
-        assertTrue(metric("apexkv_etcd_unsent_bytes") < 20 << 20);
+      List<Long> revisions = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        revisions.add(client.put("stall/" + i, VALUE));
+        assertEquals(revisions.getLast(), quick.next().getEvents(0).getKv().getModRevision());
+        assertTrue(metric("apexkv_etcd_unsent_bytes") < 8 << 20);
       }
+      for (RawWatches resumed : List.of(stalled.getFirst(), stalled.getLast())) {
+        List<Long> seen = new ArrayList<>();
+        while (seen.size() < revisions.size()) {
+          resumed.next().getEventsList().forEach(event -> seen.add(event.getKv().getModRevision()));
+        }
+        assertEquals(revisions, seen);
+      }
+    }
+  }
+
+  @Test
+  void aSharedEventIsOneLineOfJson() throws Exception {
+    long revision = client.put("abc", VALUE);
+    var watch = URI.create(own.endpoint.url() + "/v3/watch").toURL().openConnection();
+    watch.setDoOutput(true);
+    String request = "{\"create_request\":{\"key\":\"YWJj\",\"start_revision\":" + revision + "}}";
+    watch.getOutputStream().write(bytes(request).toByteArray());
+    try (var lines = new BufferedReader(new InputStreamReader(watch.getInputStream(), UTF_8))) {
+      String line = lines.lines().skip(1).findFirst().orElseThrow();
+      WatchResponse.Builder parsed = WatchResponse.newBuilder();
+      JsonFormat.parser().merge(line.substring("{\"result\":".length(), line.length() - 1), parsed);
+      assertEquals(revision, parsed.getHeader().getRevision());
+      assertEquals(bytes(VALUE), parsed.getEvents(0).getKv().getValue());
+    } finally {
+      ((HttpURLConnection) watch).disconnect();
     }
   }
 

@@ -43,7 +43,11 @@ public final class ConnectionErrors {
   public static void abort(Channel channel) {
     Channel connection = channel instanceof Http2StreamChannel ? channel.parent() : channel;
     if (channel instanceof Http2StreamChannel && connection.isWritable()) {
-      var _ = channel.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.INTERNAL_ERROR));
+      // The reset must not queue behind the replies.
+      ChannelHandlerContext writer = channel.pipeline().context(SliceWriter.class);
+      var _ =
+          (writer == null ? channel : writer)
+              .writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.INTERNAL_ERROR));
     } else {
       // The handlers would first wait for their own last bytes to be written.
       ChannelHandlerContext socket = connection.pipeline().firstContext();

@@ -3,9 +3,14 @@ package io.apexkv.etcd.gateway;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
+import io.etcd.jetcd.api.WatchResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +47,10 @@ public final class Gateway {
 
   /** A channel holds a permit while it has a call, so that a stop can wait for all. */
   final Semaphore calls = new Semaphore(MAX_CHANNELS);
+
+  final SharedEvents sharedEvents = new SharedEvents(Gateway::endOfLine, DefaultHttpContent::new);
+
+  private final HeaderBudget headers = new HeaderBudget(Runtime.getRuntime().maxMemory() / 32);
 
   private final Semaphore channels = new Semaphore(MAX_CHANNELS);
 
@@ -82,6 +91,16 @@ public final class Gateway {
     }
   }
 
+  /** The rest of a watch response's line, from the comma before its events. */
+  private static ByteBuf endOfLine(WatchResponse events) {
+    return GatewayResponse.bytesOf(
+        ByteBufAllocator.DEFAULT, "," + GatewayJson.of(events).substring(1) + "}\n");
+  }
+
+  public HeaderBudget headers() {
+    return headers;
+  }
+
   public PortPolicy policy() {
     return policy;
   }
@@ -101,13 +120,19 @@ public final class Gateway {
       return;
     }
     channel.closeFuture().addListener(_ -> channels.release());
+    channel.pipeline().addLast(new IdleStateHandler(0, 0, IDLE_SECONDS));
+    Http1HeaderMeter meter = new Http1HeaderMeter(headers);
+    if (!(channel instanceof Http2StreamChannel)) {
+      channel.pipeline().addLast(meter);
+    }
+    SliceWriter writer = new SliceWriter();
     channel
         .pipeline()
         .addLast(
-            new IdleStateHandler(0, 0, IDLE_SECONDS),
             codec,
             new HttpServerExpectContinueHandler(),
-            new GatewayConnection(this, client));
+            writer,
+            new GatewayConnection(this, client, meter, writer));
   }
 
   /** Waits for the calls in flight, at most until a time of {@link System#nanoTime}. */

@@ -4,8 +4,10 @@ import com.google.protobuf.Message;
 import io.apexkv.etcd.service.InboundStream;
 import io.apexkv.etcd.service.OutboundStream;
 import io.apexkv.kernel.base.Nullable;
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -15,6 +17,7 @@ import java.util.function.Consumer;
 final class GatewayCall<Q extends Message, R extends Message> implements OutboundStream<R> {
 
   private final GatewayResponse answer;
+  private final SharedEvents sharedEvents;
   private final boolean isStream;
   private final Queue<Q> waiting;
   private final Consumer<R> printer;
@@ -28,8 +31,9 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
   private @Nullable String suffix;
 
   private GatewayCall(
-      GatewayResponse answer, boolean isStream, List<Q> requests, Consumer<R> printer) {
-    this.answer = answer;
+      GatewayRoutes route, boolean isStream, List<Q> requests, Consumer<R> printer) {
+    answer = route.answer();
+    sharedEvents = route.gateway().sharedEvents;
     this.isStream = isStream;
     this.waiting = new ArrayDeque<>(requests);
     this.printer = printer;
@@ -47,7 +51,7 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
       throw GatewayErrors.refusal(Status.UNAVAILABLE, "the endpoint stops");
     }
     GatewayCall<Q, R> call =
-        new GatewayCall<>(answer, !method.getType().serverSendsOneMessage(), requests, printer);
+        new GatewayCall<>(route, !method.getType().serverSendsOneMessage(), requests, printer);
     InboundStream<Q> inbound = gateway.services().start(method, route.caller(), call);
     call.inbound = inbound;
     answer.request.headers().clear(); // a stream would hold them for its whole life
@@ -83,7 +87,15 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
 
   @Override
   public void send(R reply) {
-    printer.accept(reply);
+    if (inbound != null && SharedEvents.isShared(reply)) {
+      WatchResponse response = (WatchResponse) reply;
+      String head = GatewayJson.of(response.toBuilder().clearEvents().build());
+      answer.beginLine(
+          HttpResponseStatus.OK, "{\"result\":" + head.substring(0, head.length() - 1));
+      sharedEvents.send(response, answer.channel, inbound);
+    } else {
+      printer.accept(reply);
+    }
     hasReplied = true;
   }
 

@@ -38,6 +38,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private final Gateway gateway;
   private final Supplier<@Nullable EtcdCaller> client;
+  private final Http1HeaderMeter meter;
+  private final SliceWriter writer;
 
   /** The response to the latest request. */
   private @Nullable GatewayResponse answer;
@@ -48,13 +50,20 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable Status refusal;
   private @Nullable Future<?> deadline;
 
-  GatewayConnection(Gateway gateway, Supplier<@Nullable EtcdCaller> client) {
+  GatewayConnection(
+      Gateway gateway,
+      Supplier<@Nullable EtcdCaller> client,
+      Http1HeaderMeter meter,
+      SliceWriter writer) {
+    this.meter = meter;
+    this.writer = writer;
     this.client = client;
     this.gateway = gateway;
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+    meter.decoded();
     if (part instanceof HttpRequest request) {
       begin(context.channel(), request);
     }
@@ -173,7 +182,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof IdleStateEvent
-        && (answer == null || answer.allowsNext() || !answer.isReady())) {
+        && (answer == null || answer.allowsNext() || !answer.isReady() || !writer.isIdle())) {
       disconnect(context.channel());
     }
   }

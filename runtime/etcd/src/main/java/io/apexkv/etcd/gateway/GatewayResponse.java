@@ -3,6 +3,7 @@ package io.apexkv.etcd.gateway;
 import io.apexkv.etcd.service.InboundStream;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -26,6 +27,7 @@ import java.util.function.LongConsumer;
 final class GatewayResponse {
 
   final HttpRequest request;
+  final Channel channel;
 
   /** Called when the connection becomes writable again. */
   Runnable onReady = () -> {};
@@ -40,7 +42,6 @@ final class GatewayResponse {
   LongConsumer onBuffered = _ -> {};
   LongConsumer onDrained = _ -> {};
 
-  private final Channel channel;
   private final boolean isChunked;
   private CharSequence contentType = HttpHeaderValues.APPLICATION_JSON;
   private boolean isLast;
@@ -91,8 +92,13 @@ final class GatewayResponse {
 
   /** Only the status of the first line is sent. */
   void line(HttpResponseStatus status, String json) {
+    beginLine(status, json + "\n");
+  }
+
+  /** Like {@link #line}, but the caller writes whatever the text lacks. */
+  void beginLine(HttpResponseStatus status, String text) {
     begin(status);
-    ByteBuf bytes = bytesOf(json + "\n");
+    ByteBuf bytes = bytesOf(text);
     long charged = (long) bytes.readableBytes() + InboundStream.WRITE_OVERHEAD_BYTES;
     onBuffered.accept(charged);
     write(new DefaultHttpContent(bytes)).addListener(_ -> onDrained.accept(charged));
@@ -163,8 +169,12 @@ final class GatewayResponse {
   }
 
   private ByteBuf bytesOf(String text) {
+    return bytesOf(channel.alloc(), text);
+  }
+
+  static ByteBuf bytesOf(ByteBufAllocator buffers, String text) {
     int length = ByteBufUtil.utf8Bytes(text);
-    ByteBuf bytes = channel.alloc().buffer(length);
+    ByteBuf bytes = buffers.buffer(length);
     ByteBufUtil.reserveAndWriteUtf8(bytes, text, length);
     return bytes;
   }

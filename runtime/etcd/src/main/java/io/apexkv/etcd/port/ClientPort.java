@@ -3,10 +3,12 @@ package io.apexkv.etcd.port;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.Gateway;
+import io.apexkv.etcd.gateway.SharedEvents;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.kernel.base.Nullable;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -21,6 +23,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
@@ -50,6 +53,13 @@ public final class ClientPort {
   private static final int FIRST_BYTES_TIMEOUT_SECONDS = 120;
 
   final Gateway gateway;
+
+  final SharedEvents sharedEvents =
+      new SharedEvents(
+          events ->
+              GrpcWire.append(
+                  ByteBufAllocator.DEFAULT.ioBuffer(events.getSerializedSize()), events),
+          DefaultHttp2DataFrame::new);
 
   private final @Nullable EndpointTls tls;
   private final ChannelGroup http2Connections;

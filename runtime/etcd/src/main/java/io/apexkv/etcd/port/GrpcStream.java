@@ -2,11 +2,13 @@ package io.apexkv.etcd.port;
 
 import com.google.protobuf.Message;
 import io.apexkv.etcd.gateway.ConnectionErrors;
+import io.apexkv.etcd.gateway.SharedEvents;
+import io.apexkv.etcd.gateway.SliceWriter;
 import io.apexkv.etcd.service.EtcdCaller;
-import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.InboundStream;
 import io.apexkv.etcd.service.OutboundStream;
 import io.apexkv.kernel.base.Nullable;
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -42,12 +44,10 @@ import java.util.function.Consumer;
 final class GrpcStream<Q extends Message, R extends Message> extends ChannelInboundHandlerAdapter
     implements OutboundStream<R> {
 
-  /** A large reply is written in slices, so that a slow client does not look stalled. */
-  private static final int SLICE_BYTES = 64 << 10;
-
   private final Channel stream;
   private final MethodDescriptor<Q, R> method;
   private final InboundStream<Q> inbound;
+  private final SharedEvents sharedEvents;
 
   // The state of the stream's event loop.
   private ByteBuf received = Unpooled.EMPTY_BUFFER;
@@ -64,11 +64,15 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   private int batchBytes;
 
   private GrpcStream(
-      Channel stream, MethodDescriptor<Q, R> method, EtcdServices services, EtcdCaller caller) {
+      Channel stream, MethodDescriptor<Q, R> method, ClientPort port, EtcdCaller caller) {
+    sharedEvents = port.sharedEvents;
     this.stream = stream;
     this.method = method;
     wantsRequest = method.getType().clientSendsOneMessage();
-    inbound = services.start(method, caller, this);
+    if (!method.getType().serverSendsOneMessage()) {
+      stream.pipeline().addLast(new SliceWriter());
+    }
+    inbound = port.gateway.services().start(method, caller, this);
   }
 
   /**
@@ -77,11 +81,11 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
    * @param caller null if its certificate has expired
    */
   static void serve(
-      Channel stream, Http2HeadersFrame first, EtcdServices services, @Nullable EtcdCaller caller) {
+      Channel stream, Http2HeadersFrame first, ClientPort port, @Nullable EtcdCaller caller) {
     Http2Headers headers = first.headers();
     String path = String.valueOf(headers.path());
     String name = path.startsWith("/") ? path.substring(1) : path;
-    var method = services.methods().get(name);
+    var method = port.gateway.services().methods().get(name);
     if (caller == null) {
       reject(stream, EtcdCaller.EXPIRED);
     } else if (method == null) {
@@ -92,7 +96,7 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
           new GrpcStream<>(
               stream,
               method,
-              services,
+              port,
               new EtcdCaller(
                   caller.subject(),
                   caller.url(),
@@ -233,6 +237,10 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
       var _ = write(GrpcWire.encode(stream.alloc(), reply, reply.getSerializedSize()));
       return;
     }
+    if (SharedEvents.isShared(reply)) {
+      sendShared((WatchResponse) reply);
+      return;
+    }
     inbound.buffered(
         (long) reply.getSerializedSize()
             + (batch.isEmpty() ? InboundStream.WRITE_OVERHEAD_BYTES : 0));
@@ -245,16 +253,30 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
     }
   }
 
+  /** Protobuf's fields may come in any order, so the events follow all others. */
+  private void sendShared(WatchResponse reply) {
+    flushBatch();
+    ByteBuf head =
+        GrpcWire.encode(
+            stream.alloc(), reply.toBuilder().clearEvents().build(), reply.getSerializedSize());
+    long charged = head.readableBytes() + 2L * InboundStream.WRITE_OVERHEAD_BYTES;
+    inbound.buffered(charged);
+    write(head).addListener(_ -> inbound.drained(charged));
+    sharedEvents.send(reply, stream, inbound);
+  }
+
   private void flushBatch() {
     if (!batch.isEmpty()) {
       ByteBuf messages = GrpcWire.encodeAll(stream.alloc(), batch, batchBytes);
       long charged = (long) batchBytes + InboundStream.WRITE_OVERHEAD_BYTES;
       batch.clear();
       batchBytes = 0;
-      while (messages.readableBytes() > SLICE_BYTES) {
-        write(messages.readRetainedSlice(SLICE_BYTES)).addListener(_ -> inbound.drained(0));
-      }
-      write(messages).addListener(_ -> inbound.drained(charged));
+      Object frame =
+          messages.readableBytes() > SliceWriter.SLICE_BYTES
+              ? new SliceWriter.Sliced(
+                  messages, DefaultHttp2DataFrame::new, () -> inbound.drained(0))
+              : new DefaultHttp2DataFrame(messages);
+      writeFrame(frame).addListener(_ -> inbound.drained(charged));
       stream.flush();
     }
   }
@@ -269,11 +291,15 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   }
 
   private ChannelFuture write(ByteBuf data) {
+    return writeFrame(new DefaultHttp2DataFrame(data));
+  }
+
+  private ChannelFuture writeFrame(Object frame) {
     if (!hasSentHeaders) {
       hasSentHeaders = true;
       var _ = stream.write(new DefaultHttp2HeadersFrame(GrpcWire.responseHeaders()));
     }
-    return stream.write(new DefaultHttp2DataFrame(data));
+    return stream.write(frame);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.apexkv.etcd.port;
 
 import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.Gateway;
+import io.apexkv.etcd.gateway.HeaderBudget;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.kernel.base.Nullable;
 import io.netty.channel.Channel;
@@ -18,6 +19,7 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Frame;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2Settings;
@@ -49,6 +51,7 @@ final class Http2Pipeline {
         .pipeline()
         .addLast(
             new IdleStateHandler(PING_SECONDS, 0, 0),
+            new Http2HeaderMeter(port.gateway.headers()),
             new WriteCoalescer(),
             new FlushConsolidationHandler(MAX_MERGED_FLUSHES, true),
             new CodecBuilder(port.gateway.policy().maxStreams()).build(),
@@ -101,8 +104,11 @@ final class Http2Pipeline {
       if (port.gateway.policy().hasGrpc()
           && frame instanceof Http2HeadersFrame first
           && GrpcWire.isGrpc(first.headers())) {
-        GrpcStream.serve(stream, first, port.gateway.services(), caller);
+        GrpcStream.serve(stream, first, port, caller);
       } else {
+        if (frame instanceof Http2HeadersFrame first) {
+          chargeUntilClosed(stream, first.headers());
+        }
         port.gateway.serve(
             stream,
             new Http2StreamFrameToHttpObjectCodec(/* isServer= */ true),
@@ -110,6 +116,18 @@ final class Http2Pipeline {
       }
       context.fireChannelRead(frame);
       context.pipeline().remove(this);
+    }
+
+    /** Unlike a gRPC call, a JSON request keeps its headers while its body arrives. */
+    private void chargeUntilClosed(Channel stream, Http2Headers headers) {
+      long bytes = 0;
+      for (var field : headers) {
+        bytes += HeaderBudget.FIELD_BYTES + field.getKey().length() + field.getValue().length();
+      }
+      if (bytes > HeaderBudget.UNCOUNTED_BYTES) {
+        port.gateway.headers().charge(stream, bytes);
+        stream.closeFuture().addListener(_ -> port.gateway.headers().charge(stream, 0));
+      }
     }
 
     @Override

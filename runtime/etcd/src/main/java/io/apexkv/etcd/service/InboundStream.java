@@ -68,6 +68,16 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
     call.enter(() -> call.unsent.add(bytes));
   }
 
+  /** Reports bytes that the transport holds for this stream, and perhaps for others. */
+  public void buffered(SharedBytes bytes) {
+    call.enter(() -> call.unsent.hold(bytes));
+  }
+
+  /** Reports that this stream no longer holds the shared bytes. */
+  public void drained(SharedBytes bytes) {
+    call.later(() -> call.unsent.release(bytes));
+  }
+
   /** Reports that {@link #buffered} bytes are written or dropped; 0 for a part of a reply. */
   public void drained(long bytes) {
     call.later(() -> call.unsent.add(-bytes));

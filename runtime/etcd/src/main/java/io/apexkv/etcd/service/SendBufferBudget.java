@@ -6,18 +6,19 @@ import java.util.Set;
 
 /**
  * The memory budget for responses that a transport has taken but not written yet. An idle stream
- * uses none of it.
+ * uses none of it, and {@link SharedBytes} count once.
  *
- * <p>Once half is used, only streams with a nearly empty buffer get more. So stalled streams stop
- * growing, and the others continue. Once all is used, every stream waits, and the stalled ones are
- * aborted. Their clients resume from the history.
+ * <p>Once half is used, only streams that keep up get more. So stalled streams stop growing, and
+ * the others continue. Once all is used, every stream waits until the streams that have stalled
+ * longest are aborted, which takes a few ticks. Their clients resume from the history.
  */
 final class SendBufferBudget {
 
   /** A stream is stalled if the transport has written nothing of its responses for this long. */
-  static final int STALL_TICKS = 20;
+  private static final int STALL_TICKS = 3;
 
   private static final int SMALL_BUFFER_BYTES = 16 << 10;
+  private static final int MAX_BUFFER_BYTES = 512 << 10;
 
   private final long maxBytes;
 
@@ -41,8 +42,9 @@ final class SendBufferBudget {
   void tick() {
     ticks++;
     if (usedBytes >= maxBytes) {
+      long longest = filled.stream().mapToLong(Buffer::idleTicks).max().orElse(0);
       for (Buffer buffer : List.copyOf(filled)) {
-        if (ticks - buffer.progressTick >= STALL_TICKS) {
+        if (buffer.idleTicks() >= Math.max(STALL_TICKS, longest / 2)) {
           buffer.abort.run();
         }
       }
@@ -69,8 +71,9 @@ final class SendBufferBudget {
      * @param isSmall whether it only acknowledges a request, which a drained stream always may
      */
     boolean accepts(boolean isSmall) {
+      boolean keepsUp = bytes < SMALL_BUFFER_BYTES && idleTicks() < STALL_TICKS;
       boolean accepts =
-          usedBytes < (bytes < SMALL_BUFFER_BYTES ? maxBytes : maxBytes / 2)
+          (bytes < MAX_BUFFER_BYTES && usedBytes < (keepsUp ? maxBytes : maxBytes / 2))
               || (isSmall && bytes == 0);
       if (!accepts) {
         waiting.add(this);
@@ -83,11 +86,31 @@ final class SendBufferBudget {
      * write.
      */
     void add(long change) {
+      usedBytes += change;
+      resize(change);
+    }
+
+    /** Counts shared bytes that the transport has taken. */
+    void hold(SharedBytes shared) {
+      usedBytes += shared.holders++ == 0 ? shared.size : 0;
+      resize(shared.size);
+    }
+
+    /** Counts shared bytes that the transport has written or dropped. */
+    void release(SharedBytes shared) {
+      usedBytes -= --shared.holders == 0 ? shared.size : 0;
+      resize(-shared.size);
+    }
+
+    private long idleTicks() {
+      return bytes == 0 ? 0 : ticks - progressTick;
+    }
+
+    private void resize(long change) {
       if (change <= 0 || bytes == 0) {
         progressTick = ticks;
       }
       bytes += change;
-      usedBytes += change;
       if (bytes > 0) {
         filled.add(this);
       } else {

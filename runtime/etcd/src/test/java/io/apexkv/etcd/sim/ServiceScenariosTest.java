@@ -63,8 +63,9 @@ class ServiceScenariosTest {
     return sim.ask(LeaseGrpc.getLeaseGrantMethod(), request);
   }
 
+  /** The simulated transport shares no bytes, so the stalled streams fill the budget four times. */
   @Test
-  void stalledWatchersAreBoundedAndOthersGetEveryEvent() {
+  void stalledWatchersAreBoundedAndOthersGetEveryEventSoon() {
     Simulation sim = new Simulation(1, Duration.ofMillis(150), MIB);
     SimulatedEndpoint endpoint = sim.endpoints.getFirst();
     var watch = Watchers.create("a", 0);
@@ -81,11 +82,13 @@ class ServiceScenariosTest {
     }
     calls.subList(0, 199).forEach(call -> call.stall(600_000));
 
+    long start = sim.now();
     for (int i = 0; i < 4; i++) {
       sim.ask(KVGrpc.getPutMethod(), Watchers.put("a", "x".repeat(40_000)));
     }
     sim.await("watch-progress", () -> seen.size() >= 4);
     assertEquals(List.of(1L, 2L, 3L, 4L), seen);
+    assertTrue(sim.now() - start < 2_500, sim.now() - start + " ms");
     assertEquals(Status.UNAVAILABLE, calls.getFirst().status);
   }
 

@@ -1,0 +1,47 @@
+package io.apexkv.etcd.gateway;
+
+import io.netty.channel.Channel;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+
+/**
+ * The memory budget for the request headers that a port's channels hold. When it is full, the
+ * channels that were charged longest ago are closed, so new requests always pass. Thread-safe.
+ */
+public final class HeaderBudget {
+
+  /** The heap of a parsed header, in addition to its text. */
+  public static final int FIELD_BYTES = 128;
+
+  /** What a JSON channel may hold without a charge. The limit of channels bounds the sum. */
+  public static final int UNCOUNTED_BYTES = 8 << 10;
+
+  private final long maxBytes;
+  private final SequencedMap<Channel, Long> charges = new LinkedHashMap<>();
+  private long usedBytes;
+
+  public HeaderBudget(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Replaces a channel's charge. The caller sets it to 0 when the channel closes. */
+  public void charge(Channel channel, long bytes) {
+    List<Channel> evicted = new ArrayList<>();
+    synchronized (this) {
+      Long before = charges.remove(channel);
+      usedBytes += bytes - (before == null ? 0 : before);
+      if (bytes > 0) {
+        charges.put(channel, bytes);
+      }
+      while (usedBytes > maxBytes) {
+        Map.Entry<Channel, Long> oldest = charges.pollFirstEntry();
+        usedBytes -= oldest.getValue();
+        evicted.add(oldest.getKey());
+      }
+    }
+    evicted.forEach(ConnectionErrors::abort);
+  }
+}
