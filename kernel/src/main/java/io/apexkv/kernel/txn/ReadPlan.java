@@ -47,12 +47,21 @@ final class ReadPlan {
 
   /** How many clauses have a result, which may be outdated. */
   int collected() {
-    return parts.stream().mapToInt(ReadPart::collected).sum();
+    int sum = 0;
+    for (ReadPart part : parts) {
+      sum += part.collected();
+    }
+    return sum;
   }
 
   /** Whether some parts have met an intent, and all others are complete. */
   boolean waitsOnlyForIntents() {
-    return !isComplete() && parts.stream().allMatch(part -> part.isLocked || part.isComplete());
+    for (ReadPart part : parts) {
+      if (!part.isLocked && !part.isComplete()) {
+        return false;
+      }
+    }
+    return !isComplete();
   }
 
   boolean isComplete() {

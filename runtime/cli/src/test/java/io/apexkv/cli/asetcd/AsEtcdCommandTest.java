@@ -13,6 +13,7 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +122,9 @@ class AsEtcdCommandTest {
                 """));
     assertEquals(List.of("192.0.2.1:1", "y:1"), config.initialCluster());
     assertTrue(config.nodeArguments().contains("--bind=192.0.2.1"));
-    assertEquals(List.of(new InetSocketAddress("127.0.0.1", 1)), config.otherPeerListeners());
+    assertEquals(
+        List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1)),
+        config.otherPeerListeners());
   }
 
   @Test

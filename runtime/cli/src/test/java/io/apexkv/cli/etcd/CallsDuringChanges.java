@@ -25,6 +25,7 @@ import io.grpc.CallOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -91,9 +92,12 @@ final class CallsDuringChanges {
       created.forEach(
           (id, keys) -> {
             boolean goesOn = callers.mayRead(caller.user(), keys);
-            List<Event> events = goesOn ? expected.get(id).getEventsList() : List.of();
-            assertEquals(events, actual.get(id).getEventsList(), keys::toString);
-            assertEquals(!goesOn, actual.get(id).getCanceled(), keys::toString);
+            List<Event> events =
+                goesOn ? Objects.requireNonNull(expected.get(id)).getEventsList() : List.of();
+            assertEquals(
+                events, Objects.requireNonNull(actual.get(id)).getEventsList(), keys::toString);
+            assertEquals(
+                !goesOn, Objects.requireNonNull(actual.get(id)).getCanceled(), keys::toString);
             seen.add(goesOn ? "a watch goes on" : "a watch ends");
           });
     }

@@ -18,7 +18,6 @@ import io.etcd.jetcd.api.AuthUserDeleteRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
 import io.etcd.jetcd.api.Permission;
-import io.etcd.jetcd.api.Permission.Type;
 import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Every kind of caller, connected to etcd and to the endpoint, and seeded changes of their users.
@@ -95,11 +95,11 @@ final class SeededCallers implements AutoCloseable {
       root.ask(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
       grantRole(root, name, name);
     }
-    List.of(1, 6).forEach(range -> grant(root, "prefix", range, Type.READWRITE));
-    List.of(2, 3, 6).forEach(range -> grant(root, "ranges", range, Type.READWRITE));
-    grant(root, "ranges", 5, Type.READ);
-    grant(root, "reader", 0, Type.READ);
-    grant(root, "write only", 0, Type.WRITE);
+    List.of(1, 6).forEach(range -> grant(root, "prefix", range, Permission.Type.READWRITE));
+    List.of(2, 3, 6).forEach(range -> grant(root, "ranges", range, Permission.Type.READWRITE));
+    grant(root, "ranges", 5, Permission.Type.READ);
+    grant(root, "reader", 0, Permission.Type.READ);
+    grant(root, "write only", 0, Permission.Type.WRITE);
     enable();
     logIn(stale, "reader");
     changePassword(root, "reader");
@@ -140,7 +140,7 @@ final class SeededCallers implements AutoCloseable {
   }
 
   private void logIn(TwoStores both, String user) {
-    logIn(both, user, passwords.get(user));
+    logIn(both, user, Objects.requireNonNull(passwords.get(user)));
   }
 
   void logIn(TwoStores both, String user, String password) {
@@ -164,7 +164,7 @@ final class SeededCallers implements AutoCloseable {
   void change(TwoStores by, String user) {
     int range = draw.below(RANGES.size());
     switch (draw.below(16)) {
-      case 0, 1, 2, 3, 4 -> grant(by, user, range, Type.forNumber(draw.below(3)));
+      case 0, 1, 2, 3, 4 -> grant(by, user, range, Permission.Type.forNumber(draw.below(3)));
       case 5, 6, 7 ->
           by.ask(
               AuthGrpc.getRoleRevokePermissionMethod(),
@@ -200,8 +200,8 @@ final class SeededCallers implements AutoCloseable {
             .isPresent()
         || isNew) {
       grantRole(by, user, user);
-      grant(by, user, 1, Type.READWRITE);
-      grant(by, user, 6, Type.READWRITE);
+      grant(by, user, 1, Permission.Type.READWRITE);
+      grant(by, user, 6, Permission.Type.READWRITE);
     }
   }
 
@@ -241,7 +241,7 @@ final class SeededCallers implements AutoCloseable {
         AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());
   }
 
-  private static void grant(TwoStores by, String role, int range, Type type) {
+  private static void grant(TwoStores by, String role, int range, Permission.Type type) {
     by.ask(
         AuthGrpc.getRoleGrantPermissionMethod(),
         AuthRoleGrantPermissionRequest.newBuilder()

@@ -9,7 +9,6 @@ import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RangeGrant;
 import io.apexkv.kernel.users.RoleRow;
-import io.etcd.jetcd.api.Permission.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -93,12 +92,14 @@ final class EtcdPermissions {
   }
 
   static RangeGrant of(io.etcd.jetcd.api.Permission message) {
-    Type type = message.getPermType();
+    io.etcd.jetcd.api.Permission.Type type = message.getPermType();
     String key = text(message.getKey().toByteArray());
     String end = text(message.getRangeEnd().toByteArray());
     return new RangeGrant(
-        type == Type.READ || type == Type.READWRITE,
-        type == Type.WRITE || type == Type.READWRITE,
+        type == io.etcd.jetcd.api.Permission.Type.READ
+            || type == io.etcd.jetcd.api.Permission.Type.READWRITE,
+        type == io.etcd.jetcd.api.Permission.Type.WRITE
+            || type == io.etcd.jetcd.api.Permission.Type.READWRITE,
         key.isEmpty() && end.equals(ZERO) ? ZERO : key,
         end);
   }
@@ -112,7 +113,12 @@ final class EtcdPermissions {
 
   static io.etcd.jetcd.api.Permission message(RangeGrant range) {
     return io.etcd.jetcd.api.Permission.newBuilder()
-        .setPermType(!range.writes() ? Type.READ : range.reads() ? Type.READWRITE : Type.WRITE)
+        .setPermType(
+            !range.writes()
+                ? io.etcd.jetcd.api.Permission.Type.READ
+                : range.reads()
+                    ? io.etcd.jetcd.api.Permission.Type.READWRITE
+                    : io.etcd.jetcd.api.Permission.Type.WRITE)
         .setKey(ByteString.copyFrom(range.key(), StandardCharsets.ISO_8859_1))
         .setRangeEnd(ByteString.copyFrom(range.end(), StandardCharsets.ISO_8859_1))
         .build();

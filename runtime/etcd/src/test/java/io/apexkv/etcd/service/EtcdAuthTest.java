@@ -18,7 +18,6 @@ import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.server.access.Secrets;
 import io.etcd.jetcd.api.Permission;
-import io.etcd.jetcd.api.Permission.Type;
 import io.etcd.jetcd.api.Role;
 import io.etcd.jetcd.api.User;
 import java.nio.ByteBuffer;
@@ -44,10 +43,10 @@ class EtcdAuthTest {
           List.of(
               Role.newBuilder()
                   .setName(bytes("mixed"))
-                  .addKeyPermission(permission(Type.READ, "a", "c"))
-                  .addKeyPermission(permission(Type.READWRITE, "c", "d"))
-                  .addKeyPermission(permission(Type.READ, "k", ""))
-                  .addKeyPermission(permission(Type.WRITE, "w", "\0"))
+                  .addKeyPermission(permission(Permission.Type.READ, "a", "c"))
+                  .addKeyPermission(permission(Permission.Type.READWRITE, "c", "d"))
+                  .addKeyPermission(permission(Permission.Type.READ, "k", ""))
+                  .addKeyPermission(permission(Permission.Type.WRITE, "w", "\0"))
                   .build(),
               Role.newBuilder().setName(bytes("root")).build()),
           true);
@@ -67,7 +66,7 @@ class EtcdAuthTest {
         .build();
   }
 
-  private static Permission permission(Type type, String key, String end) {
+  private static Permission permission(Permission.Type type, String key, String end) {
     return Permission.newBuilder()
         .setPermType(type)
         .setKey(bytes(key))
@@ -121,7 +120,7 @@ class EtcdAuthTest {
                             Role.newBuilder()
                                 .setName(bytes(name))
                                 .addKeyPermission(
-                                    permission(Type.READWRITE, name + "/", name + "0"))
+                                    permission(Permission.Type.READWRITE, name + "/", name + "0"))
                                 .build())
                     .toList(),
                 false)
