@@ -55,6 +55,12 @@
       <dependencies>
         <dependency>
           <groupId>io.apexkv</groupId>
+          <artifactId>apexkv-junit</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.apexkv</groupId>
           <artifactId>apexkv-embedded</artifactId>
           <scope>test</scope>
         </dependency>

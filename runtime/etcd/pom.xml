@@ -126,12 +126,6 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>io.apexkv</groupId>
-          <artifactId>apexkv-junit</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-nop</artifactId>
           <scope>test</scope>

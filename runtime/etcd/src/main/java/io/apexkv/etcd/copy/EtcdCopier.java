@@ -99,7 +99,7 @@ public final class EtcdCopier {
       HistoryCalls keyspace, Supplier<EtcdAuth> users, Path file, Runnable onProgress)
       throws IOException {
     return new EtcdExport(new BlockingKeyspace(keyspace), (_, _, _) -> onProgress.run())
-        .writeTo(file, users)
+        .writeTo(file, () -> users.get())
         .revision;
   }
 

@@ -5,4 +5,4 @@
  * the leader and the storage of the user table are simulated. Snapshots, membership, passwords, TLS
  * and HTTP are left out.
  */
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;

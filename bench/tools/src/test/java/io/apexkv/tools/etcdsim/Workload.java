@@ -1,4 +1,4 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
 /** Clients that start in the constructor, and check replies as they arrive. */
 interface Workload {

@@ -1,4 +1,4 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
 import io.apexkv.etcd.service.EtcdCaller;
 import java.util.ArrayList;

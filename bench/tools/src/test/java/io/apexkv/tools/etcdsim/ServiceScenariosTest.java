@@ -1,8 +1,8 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
-import static io.apexkv.etcd.sim.Simulation.ROOT;
-import static io.apexkv.etcd.sim.Simulation.ROOT_NEEDING_LEADER;
-import static io.apexkv.etcd.sim.Simulation.bytes;
+import static io.apexkv.tools.etcdsim.Simulation.ROOT;
+import static io.apexkv.tools.etcdsim.Simulation.ROOT_NEEDING_LEADER;
+import static io.apexkv.tools.etcdsim.Simulation.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;

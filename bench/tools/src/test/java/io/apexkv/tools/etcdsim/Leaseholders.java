@@ -1,4 +1,4 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;

@@ -1,4 +1,4 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
 import com.google.protobuf.Message;
 import io.apexkv.client.core.ClientRequest;

@@ -1,4 +1,4 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
 /** Injects faults into nodes and endpoints, several at a time, until the simulation ends. */
 final class Nemesis {

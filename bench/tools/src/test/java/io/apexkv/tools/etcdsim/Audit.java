@@ -1,4 +1,4 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
 import io.apexkv.client.history.ChangeFeed;
 import io.apexkv.client.history.HistoryCallback;

@@ -1,4 +1,4 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;

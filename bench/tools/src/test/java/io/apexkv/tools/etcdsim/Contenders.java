@@ -1,6 +1,6 @@
-package io.apexkv.etcd.sim;
+package io.apexkv.tools.etcdsim;
 
-import static io.apexkv.etcd.sim.Simulation.bytes;
+import static io.apexkv.tools.etcdsim.Simulation.bytes;
 
 import io.apexkv.etcd.service.EtcdCaller;
 import io.etcd.jetcd.api.CampaignRequest;
