@@ -11,6 +11,7 @@ import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.meter.DiskTimes;
 import io.apexkv.server.node.Node;
@@ -70,6 +71,7 @@ public final class NodeEndpoint {
   private volatile BooleanSupplier isLive = () -> true;
   private Recovery recovery = (_, _) -> {};
   private Runnable beforeServing = () -> {};
+  private boolean refusesAnonymous;
   private volatile boolean isServing;
   private volatile @Nullable UserMistake failure;
 
@@ -108,6 +110,14 @@ public final class NodeEndpoint {
     beforeServing = action;
   }
 
+  /**
+   * Sets whether the node refuses anonymous clients until it has the users that the recovery
+   * writes. Call it before {@link #start}, which must precede the node's run.
+   */
+  public void refuseAnonymous(boolean refuses) {
+    refusesAnonymous = refuses;
+  }
+
   public boolean isServing() {
     return isServing;
   }
@@ -116,6 +126,7 @@ public final class NodeEndpoint {
   public void start(NodeLauncher launcher, Node node, String keyspace) {
     isLive = node.meters()::isLive;
     node.logins().setEtcdKeyspace(settings.ownsCluster ? keyspace : "");
+    node.logins().setAwaitsUsers(refusesAnonymous);
     Thread.ofPlatform()
         .daemon()
         .name("etcd-endpoint")
@@ -160,6 +171,7 @@ public final class NodeEndpoint {
             ClusterLink.await(List.of(own.address()), keyspace, settings.ownsCluster);
         LocalMember member = LocalMember.start(link, own, this::removed);
         EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
+      awaitUsers(link, logins);
       beforeServing.run();
       endpoint.serve(link, member);
       isServing = true;
@@ -173,6 +185,14 @@ public final class NodeEndpoint {
       }
       stopping.await();
     }
+  }
+
+  /** A late member may never see the port closed, if authentication was disabled meanwhile. */
+  private static void awaitUsers(ClusterLink link, AuthState logins) throws InterruptedException {
+    while (logins.awaitsUsers() && ClosedPort.of(link.leaderStatus().users()) != null) {
+      Thread.sleep(ClusterLink.POLL_INTERVAL);
+    }
+    logins.setAwaitsUsers(false);
   }
 
   private void removed() {

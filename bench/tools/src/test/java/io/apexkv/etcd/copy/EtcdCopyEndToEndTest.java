@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.admin.tls.ClientTlsFiles;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.users.UserClient;
@@ -19,6 +20,7 @@ import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.client.history.LeaseState;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.wire.RevisionClause;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -123,6 +126,59 @@ class EtcdCopyEndToEndTest {
       back.revoke(7);
       back.compact(37);
       assertEquals(3, back.all().getCount());
+    }
+  }
+
+  @Test
+  void etcdsWatchFromTheExportedRevisionGetsItsDeletions() throws Exception {
+    etcd.grant(7, 3000);
+    etcd.put("a", 1, 7);
+    etcd.put("b", 1, 7);
+    load("deleted").ended(0);
+    HistoryCalls calls = new HistoryCalls(client::submit, find("deleted").id());
+    long last = BlockingKeyspace.<Long>await(then -> calls.revoke(7, then));
+    Path file = place.resolve("deleted.db");
+    apex("export", "--etcd-snapshot", "--keyspace", "deleted", file.toString()).ended(0);
+    try (LoneEtcd back = new LoneEtcd(place.resolve("back"), file)) {
+      assertEquals(1, back.all().getCount());
+      assertEquals(last + 1, back.put("next", 1, 0));
+      assertEquals(
+          List.of("DELETE a 5", "DELETE b 5", "PUT next 6"),
+          back.watch(last).stream()
+              .map(
+                  event ->
+                      "%s %s %s"
+                          .formatted(
+                              event.getType(),
+                              event.getKv().getKey().toStringUtf8(),
+                              event.getKv().getModRevision()))
+              .toList());
+    }
+  }
+
+  @Test
+  void leasesDoNotRunDownDuringTheComparison() throws Exception {
+    etcd.grant(8, 3000);
+    etcd.grant(7, 5);
+    etcd.put("leased", 1, 7);
+    Path saved = place.resolve("saved.db");
+    etcdctl("snapshot save " + saved);
+    AtomicLong comparedNanos = new AtomicLong();
+    EtcdCopier.loadSnapshot(
+        saved,
+        target(client::submit, "slow"),
+        (step, keys, _) -> {
+          if (step.equals("comparing") && keys == 1) {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(7));
+            comparedNanos.set(System.nanoTime());
+          }
+        });
+    HistoryCalls calls = new HistoryCalls(client::submit, find("slow").id());
+    List<LeaseState> leases = BlockingKeyspace.await(calls::leases);
+    long sinceMillis = Duration.ofNanos(System.nanoTime() - comparedNanos.get()).toMillis();
+    assertEquals(2, leases.size());
+    for (LeaseState lease : leases) {
+      assertTrue(lease.timeToLiveMillis() - lease.leftMillis() < sinceMillis + 1000, "" + lease);
     }
   }
 

@@ -7,6 +7,7 @@ import io.apexkv.cli.local.Ports;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -15,8 +16,12 @@ import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** One real etcd on loopback. */
@@ -118,6 +124,33 @@ final class LoneEtcd implements AutoCloseable {
 
   void compact(long revision) {
     keys.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+  }
+
+  /** The first events of a watch of all keys. */
+  List<Event> watch(long revision) {
+    CompletableFuture<List<Event>> first = new CompletableFuture<>();
+    WatchRequest.Builder request = WatchRequest.newBuilder();
+    request.getCreateRequestBuilder().setKey(ZERO).setRangeEnd(ZERO).setStartRevision(revision);
+    WatchGrpc.newStub(channel)
+        .watch(
+            new StreamObserver<>() {
+              @Override
+              public void onNext(WatchResponse response) {
+                if (!response.getCreated()) {
+                  first.complete(response.getEventsList());
+                }
+              }
+
+              @Override
+              public void onError(Throwable failed) {
+                first.completeExceptionally(failed);
+              }
+
+              @Override
+              public void onCompleted() {}
+            })
+        .onNext(request.build());
+    return first.join();
   }
 
   RangeResponse all() {

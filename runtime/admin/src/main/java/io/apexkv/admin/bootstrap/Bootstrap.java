@@ -53,9 +53,10 @@ public final class Bootstrap {
   Bootstrap(NodeSettings settings, NodeLauncher.FirstStart first, boolean isPositional) {
     this.isPositional = isPositional;
     this.settings = settings;
-    // A closed peer port takes only the members that 'etcdctl member add' has announced.
+    // A closed peer port takes only the members that 'etcdctl member add' has announced. A
+    // founder with a snapshot never joins, and the other founders may refuse anonymous clients.
     NodeDialer own = NodeDialer.of(settings.tls());
-    dialer = first.admission() != null ? own : own.as("", "");
+    dialer = first.admission() != null || !first.snapshot().isEmpty() ? own : own.as("", "");
     groups = first.groups();
     zone = first.zone();
     snapshot = first.snapshot();

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Stack;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
@@ -71,13 +73,16 @@ public final class AsEtcdCommand extends ApexCommand {
     node.addAll(directory.prepare());
     EndpointTls.ignoreServerNames();
     boolean isFirstStart = node.contains("--bootstrap=true");
+    AtomicReference<Runnable> endRestore = new AtomicReference<>(() -> {});
     NodeEndpoint.Recovery recovery =
         (address, keyspace) -> {
           if (config.flags().isSet("force-new-cluster") && !isFirstStart) {
             ForcedRefound.run(address);
           }
           if (directory.isRestoring()) {
-            new SnapshotRestore(config.directory(), address, keyspace).run();
+            SnapshotRestore restore = new SnapshotRestore(config.directory(), address, keyspace);
+            endRestore.set(restore::finish);
+            restore.run();
           }
           new RootReset(config.directory(), address, keyspace).run();
         };
@@ -87,7 +92,12 @@ public final class AsEtcdCommand extends ApexCommand {
             peerTls,
             new EndpointLauncher(endpoint)
                 .beforeConnecting(recovery)
-                .beforeServing(directory::finishStart),
+                .refuseAnonymous(directory.isRestoringAuth())
+                .beforeServing(
+                    () -> {
+                      directory.finishStart();
+                      Objects.requireNonNull(endRestore.get()).run();
+                    }),
             config.givenAddress(),
             config.seeds(),
             config.otherPeerListeners(),

@@ -103,7 +103,7 @@ final class MemberDataDirectory {
           "Give 'etcdutl snapshot restore' this member's --name and URLs.");
     }
     String arguments = founderArguments(cluster, position);
-    marker.begin(restore.digest());
+    marker.begin(restore);
     ChecksummedTextFile.writeDurably(founders(), arguments);
     return arguments;
   }
@@ -122,6 +122,11 @@ final class MemberDataDirectory {
   /** Whether this member has begun to restore a snapshot of etcd, and has not served it yet. */
   boolean isRestoring() {
     return marker.isPending();
+  }
+
+  /** Like {@link #isRestoring}, for a snapshot with authentication. */
+  boolean isRestoringAuth() throws IOException {
+    return marker.isAuthPending();
   }
 
   /**

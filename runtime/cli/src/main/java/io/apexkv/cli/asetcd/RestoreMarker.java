@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  * <p>The file has the snapshot's digest, and its database's modification time, which is also the
  * file's own. A copy of the whole directory may change both times; then the digest decides.
  *
- * <p>The empty file {@code restoring} exists until this member has served the restored keyspace.
+ * <p>The file {@code restoring} exists until this member has served the restored keyspace. It is
+ * empty if the snapshot has authentication, so a lost write leaves the peer port closed.
  */
 record RestoreMarker(Path directory) {
 
@@ -37,6 +38,10 @@ record RestoreMarker(Path directory) {
     return Files.exists(pending());
   }
 
+  boolean isAuthPending() throws IOException {
+    return isPending() && Files.size(pending()) == 0;
+  }
+
   void finish() throws IOException {
     Files.deleteIfExists(pending());
   }
@@ -46,9 +51,10 @@ record RestoreMarker(Path directory) {
     Files.deleteIfExists(file());
   }
 
-  void begin(String digest) throws IOException {
-    Files.write(pending(), new byte[0]); // the next write syncs the directory
-    ChecksummedTextFile.writeDurably(file(), digest + "\n" + secondOf(database()) + "\n");
+  void begin(RestoredDirectory restore) throws IOException {
+    // The next write syncs the directory.
+    Files.writeString(pending(), restore.hasAuth() ? "" : "without authentication\n");
+    ChecksummedTextFile.writeDurably(file(), restore.digest() + "\n" + secondOf(database()) + "\n");
     Files.setLastModifiedTime(file(), Files.getLastModifiedTime(database()));
   }
 

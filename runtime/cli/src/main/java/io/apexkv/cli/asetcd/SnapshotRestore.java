@@ -10,10 +10,12 @@ import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.copy.EtcdCopier;
+import io.apexkv.etcd.copy.LeaseKeeper;
 import io.apexkv.etcd.copy.RestoredDirectory;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.OutageLogger;
 import io.apexkv.etcd.member.MemberTable;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
@@ -33,27 +35,58 @@ import org.slf4j.LoggerFactory;
  * They all have the same data, so whoever leads continues the import.
  *
  * <p>The member that has verified the import proceeds, and creates the member table. That table is
- * the cluster's durable record that the restore is over, and the others wait for it.
- *
- * @param node where this process reaches its node
+ * the cluster's durable record that the restore is over, and the others wait for it. Every member
+ * that has waited keeps the leases alive until it serves clients.
  */
-record SnapshotRestore(Path directory, String node, String keyspace) {
+final class SnapshotRestore {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestore.class);
+
+  private final Path directory;
+  private final String node;
+  private final String keyspace;
+  private final ApexClient client;
+  private @Nullable LeaseKeeper leases;
+
+  /**
+   * @param node where this process reaches its node
+   */
+  SnapshotRestore(Path directory, String node, String keyspace) {
+    this.directory = directory;
+    this.node = node;
+    this.keyspace = keyspace;
+    client = NodeConnector.client(List.of(node)).build();
+  }
 
   /** Returns once the keyspace may be served. */
   void run() throws InterruptedException {
     OutageLogger waits = new OutageLogger();
-    try (ApexClient client = NodeConnector.client(List.of(node)).build()) {
-      while (true) {
-        try {
-          if (isOver(client::submit) || tryImport(client::submit)) {
-            return;
-          }
-        } catch (IOException failed) {
-          waits.note("the snapshot is not restored yet: " + failed.getMessage());
+    while (true) {
+      try {
+        if (isOver(client::submit)) {
+          return;
         }
-        Thread.sleep(ClusterLink.POLL_INTERVAL);
+        LeaseKeeper keeper = leases == null ? LeaseKeeper.start(client::submit, keyspace) : leases;
+        leases = keeper;
+        if (tryImport(client::submit)) {
+          keeper.renewAll(); // before the member table, after which no member would resume
+          return;
+        }
+      } catch (IOException failed) {
+        waits.note("the snapshot is not restored yet: " + failed.getMessage());
       }
+      Thread.sleep(ClusterLink.POLL_INTERVAL);
+    }
+  }
+
+  /** Leaves the leases to their holders. Call it just before the first client is served. */
+  void finish() {
+    try (client;
+        LeaseKeeper keeper = leases) {
+      if (keeper != null) {
+        keeper.renewAll();
+      }
+    } catch (IOException failed) {
+      LOG.warn("can't renew the restored leases once more: {}", failed.getMessage());
     }
   }
 

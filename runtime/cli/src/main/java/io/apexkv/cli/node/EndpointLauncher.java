@@ -29,6 +29,12 @@ public final class EndpointLauncher {
     return this;
   }
 
+  /** See {@link NodeEndpoint#refuseAnonymous}. */
+  public EndpointLauncher refuseAnonymous(boolean refuses) {
+    endpoint.refuseAnonymous(refuses);
+    return this;
+  }
+
   void listen() {
     endpoint.listen();
   }

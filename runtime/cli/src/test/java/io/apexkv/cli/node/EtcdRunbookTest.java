@@ -2,18 +2,22 @@ package io.apexkv.cli.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.DirectoryCopies;
+import io.apexkv.client.core.Address;
 import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.Opened;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -147,6 +151,60 @@ class EtcdRunbookTest {
       assertEquals("new", member.awaitCtl(ROOT + GET + "k"));
       assertFalse(member.log().contains("imports the snapshot"));
     }
+  }
+
+  @Test
+  void aRestoreKeepsThePeerPortClosedAndTheLeasesFull() throws Exception {
+    List<RunbookMember> all = members(null, "a");
+    RunbookMember a = all.getFirst();
+    a.startEtcd(a.initialFlags(all));
+    a.awaitCtl("put k v");
+    for (int i = 1; i <= 1000; i++) {
+      HttpText.of(a.clientUrl + "/v3/lease/grant", "{\"TTL\":3000,\"ID\":" + i + "}");
+    }
+    a.ctl("del k");
+    enableAuth(a);
+    Path snapshot = save(a, ROOT);
+    a.close();
+    a.restore(snapshot, all);
+
+    a.start(List.of());
+    tryAnonymousWritesUntil(a, "imports the snapshot");
+    a.close();
+    a.start(List.of());
+    long importingNanos = tryAnonymousWritesUntil(a, "has restored");
+    tryAnonymousWritesUntil(a, "serves the keyspace");
+    String lease = a.ctl(ROOT + "lease timetolive 1");
+    long seconds = Duration.ofNanos(System.nanoTime() - importingNanos).toSeconds();
+    long left = Long.parseLong(lease.replaceAll(".*remaining\\((\\d+)s.*", "$1"));
+    assertTrue(left >= 3000 - seconds - 1, lease + " after " + seconds + " s");
+    assertPeerPortIsClosed(a);
+    a.tryCtl(ROOT + "watch k --rev=3").said("compacted"); // the deletion is not imported
+  }
+
+  /** Also ends once the member serves. Returns a time at which the log still lacked the words. */
+  private static long tryAnonymousWritesUntil(RunbookMember member, String words) throws Exception {
+    Address peer = Address.parse(member.peerAddress);
+    long[] lackedNanos = {System.nanoTime()};
+    Deployment.await(
+        () -> {
+          try (Socket socket = new Socket(peer.host(), peer.port())) {
+            socket
+                .getOutputStream()
+                .write(
+                    "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n"
+                        .getBytes(StandardCharsets.US_ASCII));
+            assertNotEquals('+', socket.getInputStream().read(), "an anonymous write succeeded");
+          } catch (IOException _) {
+            // The port is not open yet.
+          }
+          long nowNanos = System.nanoTime();
+          String log = member.log();
+          boolean isDone = log.contains(words) || log.contains("serves the keyspace");
+          lackedNanos[0] = isDone ? lackedNanos[0] : nowNanos;
+          return isDone;
+        });
+    return lackedNanos[0];
   }
 
   /** If the last import has finished before its kill, any member will do. */

@@ -97,6 +97,22 @@ class ClosedPortTest {
         LoginFailure.IN_PLAIN_TEXT, caller(open, remote).logIn("etcd7.root", "pw7").finish());
   }
 
+  @Test
+  void aNodeThatAwaitsRestoredUsersAdmitsOnlyMembers() {
+    AuthState node = new AuthState(Audit.NONE);
+    node.setAwaitsUsers(true);
+    node.update(UserTable.OPEN, true, KeyspaceTable.NONE);
+    AuthContext anonymous = caller(node, "127.0.0.1");
+    AuthContext member = caller(node, "127.0.0.1");
+    member.becomeMember();
+    assertTrue(anonymous.mustAuthenticate());
+    assertEquals(Permissions.ALL, member.permissions());
+
+    UserTable closed = ClosedPort.follow(withAuth(UserTable.OPEN, 7), 7);
+    node.update(closed, true, KeyspaceTable.NONE);
+    assertEquals(closed.permissionsOf(Principal.UNKNOWN), anonymous.permissions());
+  }
+
   private static Permissions logIn(UserTable table, String address, String name, String password) {
     AuthContext caller = caller(table, address);
     assertNull(caller.logIn(name, password).finish());
@@ -106,6 +122,10 @@ class ClosedPortTest {
   private static AuthContext caller(UserTable table, String address) {
     AuthState node = new AuthState(Audit.NONE);
     node.update(table, true, KeyspaceTable.NONE);
+    return caller(node, address);
+  }
+
+  private static AuthContext caller(AuthState node, String address) {
     return new AuthContext(
         node,
         ServerTls.NONE.connectionInfo(

@@ -65,16 +65,21 @@ record BlockingKeyspace(HistoryCalls calls) {
   }
 
   static <T> T await(Consumer<HistoryCallback<T>> call) throws CallFailed {
+    return join(begin(call));
+  }
+
+  /** Starts a call, for a later {@link #join}. */
+  static <T> CompletableFuture<T> begin(Consumer<HistoryCallback<T>> call) {
     CompletableFuture<T> end = new CompletableFuture<>();
     call.accept(completing(end));
-    return join(end);
+    return end;
   }
 
   private static <T> HistoryCallback<T> completing(CompletableFuture<T> end) {
     return HistoryCallback.of(end::complete, why -> end.completeExceptionally(new CallFailed(why)));
   }
 
-  private static <T> T join(CompletableFuture<T> end) throws CallFailed {
+  static <T> T join(CompletableFuture<T> end) throws CallFailed {
     try {
       return end.join();
     } catch (CompletionException failed) {
@@ -108,6 +113,25 @@ record BlockingKeyspace(HistoryCalls calls) {
     List<LeaseState> leases = await(calls::leaseTtls);
     leases.forEach(lease -> seconds.put(lease.id(), Math.ceilDiv(lease.timeToLiveMillis(), 1000)));
     return seconds;
+  }
+
+  /** The changes of one revision, in order. Empty if they are unknown, as after an import. */
+  List<KeyVersion> changesAt(long revision) throws CallFailed {
+    List<KeyVersion> changes = new ArrayList<>();
+    ChangeFeed feed = calls.changes(KeyInterval.all(), revision, false);
+    try {
+      for (long seen = revision - 1; seen < revision; ) {
+        ChangeBatch batch = await(then -> feed.next(0, then));
+        batch.changes().forEach(change -> changes.add(change.version()));
+        seen = batch.complete();
+      }
+    } catch (CallFailed failed) {
+      if (failed.reason != HistoryFailure.Reason.COMPACTED) {
+        throw failed;
+      }
+    }
+    changes.removeIf(change -> change.revision() != revision);
+    return changes;
   }
 
   /** The first key that has changed after a revision, other than by the end of its lease. */

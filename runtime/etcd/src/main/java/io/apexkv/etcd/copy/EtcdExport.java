@@ -1,6 +1,7 @@
 package io.apexkv.etcd.copy;
 
 import io.apexkv.client.history.HistoryStatus;
+import io.apexkv.client.history.KeyVersion;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -21,19 +22,26 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
     HistoryStatus status = BlockingKeyspace.await(source.calls()::status);
     EtcdAuth auth = users.get(); // not earlier, or protected keys could lack their protection
     Map<Long, Long> leaseSeconds = source.leaseSeconds();
+    List<KeyVersion> lastChanges = source.changesAt(status.revision());
     try (EtcdSnapshotWriter snapshot = new EtcdSnapshotWriter(file)) {
       source.read(
           status.revision(),
           version -> {
-            snapshot.add(version);
+            if (version.revision() < status.revision() || lastChanges.isEmpty()) {
+              snapshot.add(version);
+            }
             if (version.lease() != 0) {
               leaseSeconds.putIfAbsent(version.lease(), BlockingKeyspace.EXPIRED_LEASE_SECONDS);
             }
             progress.show("reading keys", snapshot.keys(), status.keys());
           });
+      // etcd permits a watch from its compact revision, so that needs all of its events.
+      for (KeyVersion change : lastChanges) {
+        snapshot.add(change);
+      }
       snapshot.write(status.revision(), leaseSeconds, auth, progress);
       return new EtcdCopier.Copied(
-          status.revision(), snapshot.keys(), leaseSeconds.size(), null, warnings(auth));
+          status.revision(), status.keys(), leaseSeconds.size(), null, warnings(auth));
     }
   }
 

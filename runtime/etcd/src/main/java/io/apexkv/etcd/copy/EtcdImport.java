@@ -65,8 +65,11 @@ final class EtcdImport {
       fill(target, head);
       byte[] changedKey = source.firstChangeAfter(head.revision());
       mayBeOpen = true;
-      BlockingKeyspace.<Long>await(then -> target.open(head.revision(), then));
-      compare(new BlockingKeyspace(target), head);
+      try (LeaseKeeper keeper = LeaseKeeper.start(cluster, name)) {
+        BlockingKeyspace.<Long>await(then -> target.open(head.revision(), then));
+        compare(new BlockingKeyspace(target), head);
+        keeper.renewAll();
+      }
       return copied(head, changedKey);
     } catch (StatusRuntimeException failed) {
       throw sourceError(failed.getStatus());
@@ -80,7 +83,8 @@ final class EtcdImport {
 
   /**
    * Starts or continues an import that other members may run at the same time, from equal data.
-   * Every step is idempotent, and nothing is dropped, because another member may have finished.
+   * Every step is idempotent, and nothing is dropped, because another member may have finished. The
+   * caller runs a {@link LeaseKeeper} until it serves clients.
    *
    * @throws IOException if the caller should check whether it is still needed, and try again
    */

@@ -40,7 +40,7 @@ import java.util.function.Function;
  *
  * <pre>
  *   bucket     key                           value
- *   key        revision u64 · '_' · sub u64  a KeyValue of the API
+ *   key        revision u64 · '_' · sub u64  a KeyValue of the API; a tombstone's key ends in 't'
  *   lease      id u64                        a message with the id (1) and the TTL in seconds (2)
  *   meta       finishedCompactRev            revision u64 · '_' · 0 u64; etcd resumes from it
  *   auth       authEnabled, authRevision     u8, u64
@@ -58,7 +58,7 @@ final class EtcdSnapshotWriter implements Closeable {
 
   static final String AUTH_ENABLED = "authEnabled";
 
-  private record SpooledKey(long revision, long offset, int bytes) {}
+  private record SpooledKey(long revision, long offset, int bytes, boolean isTombstone) {}
 
   private final Path file;
   private final FileChannel spool;
@@ -78,6 +78,7 @@ final class EtcdSnapshotWriter implements Closeable {
     spooled = new BufferedOutputStream(Channels.newOutputStream(spool));
   }
 
+  /** Adds a live key or a deletion. Those of one revision keep their order. */
   void add(KeyVersion version) throws IOException {
     byte[] message =
         KeyValue.newBuilder()
@@ -89,7 +90,8 @@ final class EtcdSnapshotWriter implements Closeable {
             .setLease(version.lease())
             .build()
             .toByteArray();
-    spooledKeys.add(new SpooledKey(version.revision(), spooledBytes, message.length));
+    spooledKeys.add(
+        new SpooledKey(version.revision(), spooledBytes, message.length, version.isDeletion()));
     spooled.write(message);
     spooledBytes += message.length;
   }
@@ -137,12 +139,13 @@ final class EtcdSnapshotWriter implements Closeable {
       SpooledKey key = spooledKeys.get(i);
       subRevision = i > 0 && spooledKeys.get(i - 1).revision == key.revision ? subRevision + 1 : 0;
       spool.position(key.offset);
-      bolt.put(revisionKey(key.revision, subRevision), messages.readNBytes(key.bytes));
+      byte[] id = revisionKey(key.revision, subRevision);
+      bolt.put(key.isTombstone ? tombstone(id) : id, messages.readNBytes(key.bytes));
       progress.show("writing the snapshot", i, spooledKeys.size());
     }
     // etcdutl takes the revision from the last change, so a tombstone without a key marks it.
     if (revision > (spooledKeys.isEmpty() ? 1 : spooledKeys.getLast().revision)) {
-      bolt.put(Bytes.concat(revisionKey(revision, 0), new byte[] {'t'}), new byte[0]);
+      bolt.put(tombstone(revisionKey(revision, 0)), new byte[0]);
     }
     bolt.endBucket("key");
   }
@@ -192,6 +195,10 @@ final class EtcdSnapshotWriter implements Closeable {
         .put((byte) '_')
         .putLong(subRevision)
         .array();
+  }
+
+  private static byte[] tombstone(byte[] revisionKey) {
+    return Bytes.concat(revisionKey, new byte[] {'t'});
   }
 
   @Override

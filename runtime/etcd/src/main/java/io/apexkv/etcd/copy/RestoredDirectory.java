@@ -1,6 +1,7 @@
 package io.apexkv.etcd.copy;
 
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.service.EtcdAuth;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -17,9 +18,10 @@ import java.util.stream.Stream;
  * @param name of the member that it was restored for
  * @param peerUrls each member's URLs, by its name
  * @param digest equal for equal keys, leases, users and revisions
+ * @param hasAuth whether authentication is enabled
  */
 public record RestoredDirectory(
-    String name, SortedMap<String, List<String>> peerUrls, String digest) {
+    String name, SortedMap<String, List<String>> peerUrls, String digest, boolean hasAuth) {
 
   public static Path databaseIn(Path directory) {
     return directory.resolve("member/snap/db");
@@ -51,7 +53,9 @@ public record RestoredDirectory(
       if (snapshot.appliedIndex() != wal.peerUrls().size()) { // the last step of a restore sets it
         throw new IOException("its database does not belong to its log");
       }
-      return new RestoredDirectory(wal.name(), wal.peerUrls(), snapshot.digest());
+      EtcdAuth auth = snapshot.auth();
+      return new RestoredDirectory(
+          wal.name(), wal.peerUrls(), snapshot.digest(), auth != null && auth.isEnabled());
     } catch (IOException invalid) {
       throw new UserMistake(
           "'%s' is a data directory of etcd, but not a finished restore: %s. It was left untouched."

@@ -80,6 +80,9 @@ public final class AuthContext {
   /** The client's permissions; null until the node has loaded its users. */
   @SuppressWarnings("ReferenceEquality")
   public @Nullable Permissions permissions() {
+    if (logins.awaitsUsers() && isAnonymous() && !principal(false).isMember()) {
+      return Permissions.NONE;
+    }
     UserSnapshot known = logins.known();
     if (known != seen) {
       if (known.isCurrent() && !isCertificateResolved) {

@@ -2,6 +2,7 @@ package io.apexkv.server.access;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
 import java.util.EnumMap;
 import java.util.Map;
@@ -23,6 +24,7 @@ public final class AuthState {
   final Audit audit;
   private final Map<LoginResult, LongAdder> counts = new EnumMap<>(LoginResult.class);
   private volatile UserSnapshot known;
+  private volatile boolean awaitsUsers;
   private volatile String etcdKeyspace = "";
   private volatile PeerPortRisk peerPortRisk = PeerPortRisk.NONE;
 
@@ -43,7 +45,22 @@ public final class AuthState {
     } else if (keyspaces != last.keyspaces()) {
       known = new UserSnapshot(table, isCurrent, keyspaces, last.usersBySecret());
     }
+    if (awaitsUsers && table != null && ClosedPort.of(table) != null) {
+      awaitsUsers = false;
+    }
     return hasChanged;
+  }
+
+  /**
+   * Whether anonymous clients have no permissions, because a restore has yet to close the port. It
+   * ends after the first table with a {@link ClosedPort} is {@link #known}.
+   */
+  public boolean awaitsUsers() {
+    return awaitsUsers;
+  }
+
+  public void setAwaitsUsers(boolean awaits) {
+    awaitsUsers = awaits;
   }
 
   public UserSnapshot known() {
