@@ -384,10 +384,12 @@ class EndpointCallsTest {
 
   @Test
   void whatIsNotBuiltOrTooLongIsRefused() {
-    String ofHash =
-        statusOf(
-            () -> client.call(MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance()));
-    assertTrue(ofHash.startsWith("UNIMPLEMENTED"), ofHash);
+    var downgrade =
+        MaintenanceGrpc.getHashMethod().toBuilder()
+            .setFullMethodName("etcdserverpb.Maintenance/Downgrade")
+            .build();
+    String status = statusOf(() -> client.call(downgrade, HashRequest.getDefaultInstance()));
+    assertTrue(status.startsWith("UNIMPLEMENTED"), status);
     client.put("k".repeat(3072), "");
     assertEquals(
         "INVALID_ARGUMENT: etcdserver: request is too large",
