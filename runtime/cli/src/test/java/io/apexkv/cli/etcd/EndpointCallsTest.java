@@ -383,6 +383,14 @@ class EndpointCallsTest {
   }
 
   @Test
+  void hashFollowsTheKeys() {
+    var request = HashRequest.getDefaultInstance();
+    int before = client.call(MaintenanceGrpc.getHashMethod(), request).getHash();
+    client.put("hashed", "1");
+    assertTrue(before != client.call(MaintenanceGrpc.getHashMethod(), request).getHash());
+  }
+
+  @Test
   void whatIsNotBuiltOrTooLongIsRefused() {
     var downgrade =
         MaintenanceGrpc.getHashMethod().toBuilder()
