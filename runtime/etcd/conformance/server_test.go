@@ -45,6 +45,7 @@ func emptyServers(t *testing.T) func(*testing.T) *server {
 		return start
 	}
 	shared := start(t)
+	shared.connect(t) // the client port opens before the member serves
 	return func(t *testing.T) *server {
 		shared.recreateKeyspace(t)
 		return shared
