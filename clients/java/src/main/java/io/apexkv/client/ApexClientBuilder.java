@@ -1,6 +1,7 @@
 package io.apexkv.client;
 
 import io.apexkv.client.core.ClientSettings;
+import io.apexkv.client.core.MemberLogin;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.time.Duration;
@@ -113,7 +114,10 @@ public final class ApexClientBuilder {
    *     throws, the connection fails and is retried.
    */
   public ApexClientBuilder login(String user, Supplier<String> secret) {
-    login = () -> ClientFrame.login(user, secret.get());
+    login =
+        secret instanceof MemberLogin
+            ? ClientFrame::memberAnnouncement
+            : () -> ClientFrame.login(user, secret.get());
     return this;
   }
 

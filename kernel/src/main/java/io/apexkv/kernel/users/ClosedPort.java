@@ -16,14 +16,14 @@ import java.util.Objects;
  */
 public record ClosedPort(int keyspace) {
 
-  private static final String PREFIX = "etcd";
-  private static final String SUFFIX = "-peer-port-closed";
+  private static final String CLOSED = "-peer-port-closed";
+  private static final String PENDING = "-peer-port-closing";
   private static final Permissions MONITOR = new Permissions(List.of(Grant.of(Permission.MONITOR)));
 
   /** Null while the ports are open. */
   public static @Nullable ClosedPort of(UserTable table) {
     for (RoleRow role : table.roles()) {
-      int keyspace = markedKeyspace(role);
+      int keyspace = EtcdNames.markedKeyspace(role.name(), CLOSED);
       if (keyspace != 0 && table.hasEtcdAuth(keyspace)) {
         return new ClosedPort(keyspace);
       }
@@ -33,28 +33,31 @@ public record ClosedPort(int keyspace) {
 
   /** Closes the ports if a keyspace has authentication, and otherwise opens them. */
   public static UserTable follow(UserTable table, int keyspace) {
+    return mark(mark(table, keyspace, CLOSED), 0, PENDING);
+  }
+
+  /** Records that {@link #follow} is due once the cluster's level allows it. */
+  public static UserTable followLater(UserTable table, int keyspace) {
+    return mark(table, keyspace, PENDING);
+  }
+
+  /** Whether {@link #followLater} was called for a keyspace with authentication. */
+  public static boolean isPending(UserTable table, int keyspace) {
+    return table.roleNamed(EtcdNames.marker(keyspace, PENDING)) != null;
+  }
+
+  /** Removes all markers with a suffix, except that of a keyspace with authentication. */
+  private static UserTable mark(UserTable table, int keyspace, String suffix) {
     boolean closes = table.hasEtcdAuth(keyspace);
     UserTable next =
-        closes ? table.with(new RoleRow(PREFIX + keyspace + SUFFIX, List.of())) : table;
+        closes ? table.with(new RoleRow(EtcdNames.marker(keyspace, suffix), List.of())) : table;
     for (RoleRow role : table.roles()) {
-      int marked = markedKeyspace(role);
+      int marked = EtcdNames.markedKeyspace(role.name(), suffix);
       if (marked != 0 && !(closes && marked == keyspace)) {
         next = next.without(role);
       }
     }
     return next;
-  }
-
-  /** 0 if the role is no marker. */
-  private static int markedKeyspace(RoleRow role) {
-    String name = role.name();
-    try {
-      return name.startsWith(PREFIX) && name.endsWith(SUFFIX)
-          ? Integer.parseInt(name.substring(PREFIX.length(), name.length() - SUFFIX.length()))
-          : 0;
-    } catch (IllegalArgumentException noNumber) {
-      return 0;
-    }
   }
 
   /** The stored name for a login: {@code root} is etcd's, unless the table has that very name. */

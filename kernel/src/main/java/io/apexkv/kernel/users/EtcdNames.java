@@ -6,6 +6,9 @@ package io.apexkv.kernel.users;
  */
 public final class EtcdNames {
 
+  /** The suffix of {@link #authEnabled}. */
+  public static final String AUTH_ENABLED = "-auth-enabled";
+
   private static final String PREFIX = "etcd";
 
   private EtcdNames() {}
@@ -21,7 +24,23 @@ public final class EtcdNames {
 
   /** The name of the empty role that exists while a keyspace's callers must log in. */
   public static String authEnabled(int keyspace) {
-    return PREFIX + keyspace + "-auth-enabled";
+    return marker(keyspace, AUTH_ENABLED);
+  }
+
+  /** The name of an empty role that marks a state of a keyspace. */
+  static String marker(int keyspace, String suffix) {
+    return PREFIX + keyspace + suffix;
+  }
+
+  /** The keyspace of a marker with this suffix; 0 for any other name. */
+  public static int markedKeyspace(String name, String suffix) {
+    try {
+      return name.startsWith(PREFIX) && name.endsWith(suffix)
+          ? Integer.parseInt(name.substring(PREFIX.length(), name.length() - suffix.length()))
+          : 0;
+    } catch (IllegalArgumentException noNumber) {
+      return 0;
+    }
   }
 
   /** Whether a stored name belongs to etcd's users or roles of any keyspace. */

@@ -73,9 +73,6 @@ public final class ClientFrame {
   /** Answer of {@link #lengthOf}: a payload over {@link #MAX_PAYLOAD_BYTES}; framing is lost. */
   public static final int OVERSIZED = -2;
 
-  /** The name with which a server's own clients log in. No command line can contain it. */
-  public static final String MEMBER_NAME = "\0member";
-
   private static final int MEMBER_SENDER = 0xFFFF;
 
   private static final int COMMAND = 4;
@@ -183,18 +180,34 @@ public final class ClientFrame {
   }
 
   /**
-   * An AUTH with sequence 0, which gets no answer if it succeeds. For {@link #MEMBER_NAME} it is a
-   * marked PING, because an older node would close the connection after that AUTH.
+   * The frame with which a server's own clients begin. It is a marked PING, because an older node
+   * would close the connection after an AUTH.
+   */
+  public static byte[] memberAnnouncement() {
+    ByteBuffer ping = ByteBuffer.allocate(HEADER_BYTES);
+    header(ping, 0, ClientCommand.PING, FLAG_REDIRECT, MEMBER_SENDER, 0, 0);
+    return ping.array();
+  }
+
+  /**
+   * The {@link #memberAnnouncement} before Redis commands, between a space and CR LF. The space
+   * selects that protocol. An older node answers with an error, and continues.
+   */
+  public static byte[] memberAnnouncementLine() {
+    return ByteBuffer.allocate(HEADER_BYTES + 3)
+        .put((byte) ' ')
+        .put(memberAnnouncement())
+        .put((byte) '\r')
+        .put((byte) '\n')
+        .array();
+  }
+
+  /**
+   * An AUTH with sequence 0, which gets no answer if it succeeds.
    *
    * @param user may be empty if the secret is a token
    */
   public static byte[] login(String user, String secret) {
-    if (user.equals(MEMBER_NAME)) {
-      ByteBuffer ping = ByteBuffer.allocate(HEADER_BYTES);
-      header(ping, 0, ClientCommand.PING, FLAG_REDIRECT, MEMBER_SENDER, 0, 0);
-      return ping.array();
-    }
-
     byte[] name = user.getBytes(StandardCharsets.UTF_8);
     byte[] proof = secret.getBytes(StandardCharsets.UTF_8);
     ByteBuffer frame =

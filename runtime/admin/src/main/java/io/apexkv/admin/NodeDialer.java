@@ -5,6 +5,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
 import io.apexkv.client.core.Address;
+import io.apexkv.client.core.MemberLogin;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.tls.PeerTlsIdentity;
@@ -92,7 +93,7 @@ public final class NodeDialer {
    * A command must not use it before the cluster has admitted that command as an admin.
    */
   public NodeDialer asMember() {
-    return as(ClientFrame.MEMBER_NAME, "-");
+    return as("", MemberLogin.INSTANCE);
   }
 
   /**
@@ -116,12 +117,18 @@ public final class NodeDialer {
 
   /** The binary protocol's login frame, which gets no response. Empty without credentials. */
   public byte[] login() {
+    if (secret instanceof MemberLogin) {
+      return ClientFrame.memberAnnouncement();
+    }
     String current = secret.get();
     return current.isEmpty() ? new byte[0] : ClientFrame.login(user, current);
   }
 
-  /** The Redis AUTH command, which gets the response OK. Empty without credentials. */
+  /** The login in Redis' protocol, which gets the response OK. Empty without credentials. */
   public byte[] redisLogin() {
+    if (secret instanceof MemberLogin) {
+      return ClientFrame.memberAnnouncementLine();
+    }
     String current = secret.get();
     String command = AdminClient.redisCommand("AUTH", user, current);
     return current.isEmpty() ? new byte[0] : command.getBytes(StandardCharsets.UTF_8);
@@ -147,7 +154,7 @@ public final class NodeDialer {
 
   /** Connects to a node. The timeout applies to connecting and to each response. */
   public NodeConnection connection(String address, Duration timeout) throws IOException {
-    boolean hasPassword = !user.isEmpty() && !user.equals(ClientFrame.MEMBER_NAME);
+    boolean hasPassword = !user.isEmpty();
     return new NodeConnection(
         socket(address, hasPassword ? timeout.plus(PASSWORD_CHECK_TIMEOUT) : timeout), login());
   }

@@ -1,18 +1,25 @@
 package io.apexkv.etcd;
 
 import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.access.PeerPortRisk;
+import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports how far etcd's authentication protects a peer port without TLS, in the log and INFO. */
+/**
+ * Reports how far etcd's authentication protects a peer port without TLS, in the log and INFO.
+ * Completes an 'auth enable' that came before the cluster's level allowed it to close the port.
+ */
 record PeerPortMonitor(ClusterLink link, AuthState node) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPortMonitor.class);
 
   void check() {
+    closeIfDue();
     UserTable users = link.leaderStatus().users();
     PeerPortRisk risk;
     if (ClosedPort.of(users) != null) {
@@ -24,5 +31,25 @@ record PeerPortMonitor(ClusterLink link, AuthState node) {
       LOG.warn(risk.warning());
     }
     node.setPeerPortRisk(risk);
+  }
+
+  /** The next check repeats a change that has failed. */
+  private void closeIfDue() {
+    int keyspace = link.keyspace();
+    LeaderStatus status = link.leaderStatus();
+    if (FeatureGate.CLOSED_PEER_PORT.isOpenAt(status.level())
+        && ClosedPort.isPending(status.users(), keyspace)) {
+      try {
+        link.changeUsers(
+                table ->
+                    ClosedPort.isPending(table, keyspace)
+                        ? ClosedPort.follow(table, keyspace)
+                        : table,
+                Runnable::run)
+            .join();
+      } catch (CompletionException refused) {
+        LOG.warn("can't close the peer port: {}", refused.getMessage());
+      }
+    }
   }
 }

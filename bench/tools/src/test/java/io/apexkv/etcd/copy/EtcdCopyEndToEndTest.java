@@ -224,6 +224,7 @@ class EtcdCopyEndToEndTest {
         EtcdCopier.save(
             client::submit,
             Optional::empty,
+            _ -> false,
             "busy",
             Files.createFile(place.resolve("busy.db")),
             (_, _, _) -> client.history("busy").put("late", "1"));
@@ -328,7 +329,7 @@ class EtcdCopyEndToEndTest {
   void aSnapshotWithoutARecordOfUsersIsImportedWithAWarning() throws Exception {
     assertFalse(load("known").ended(0).says("authentication is disabled"));
     Path file = Files.createFile(place.resolve("old.db"));
-    EtcdCopier.save(client::submit, Optional::empty, "known", file, (_, _, _) -> {});
+    EtcdCopier.save(client::submit, Optional::empty, _ -> false, "known", file, (_, _, _) -> {});
     apex("import", file.toString(), "--keyspace=old").ended(0).said("authentication is disabled");
   }
 

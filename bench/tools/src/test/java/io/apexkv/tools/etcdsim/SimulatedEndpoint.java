@@ -79,7 +79,7 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
             Retention.UNLIMITED,
             allowsStaleReads(),
             EtcdServices.DEFAULT_MAX_TXN_OPS,
-            new AuthSettings(isStrict(), 4, Duration.ZERO));
+            new AuthSettings(isStrict(), 4, Duration.ZERO, true));
     services =
         new EtcdServices(
             this,

@@ -30,7 +30,8 @@ final class EtcdAuthFlags {
         /* isStrict= */ false,
         cost < MIN_COST ? Secrets.BCRYPT_COST : (int) cost,
         Duration.ofSeconds(
-            seconds == 0 && flags.isSet("auth-token-ttl") ? DEFAULT_TTL_SECONDS : seconds));
+            seconds == 0 && flags.isSet("auth-token-ttl") ? DEFAULT_TTL_SECONDS : seconds),
+        flags.isSet("client-cert-auth"));
   }
 
   private static long number(EtcdFlags flags, String name, int max) {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -15,7 +16,9 @@ import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Runs an {@link EtcdCopier} for a command: shows its progress, and returns the exit code. */
 final class EtcdCopyRunner {
@@ -23,6 +26,7 @@ final class EtcdCopyRunner {
   static final String DEFAULT_KEYSPACE = "etcd";
 
   private static final int SOURCE_CHANGED = 2;
+  private static final Duration INFO_TIMEOUT = Duration.ofSeconds(5);
 
   private final long beganNanos = System.nanoTime();
   private final Screen screen;
@@ -80,6 +84,7 @@ final class EtcdCopyRunner {
           EtcdCopier.save(
               access.client()::submit,
               () -> readUsers(access),
+              id -> hasAuth(access, id),
               keyspace,
               temporary,
               progress(line));
@@ -105,6 +110,24 @@ final class EtcdCopyRunner {
       }
       return Optional.empty();
     }
+  }
+
+  /** Asks INFO, which needs only the permission 'monitor'. Version 0.2.0 does not report it. */
+  private static boolean hasAuth(ClusterConnection access, int keyspace) {
+    String replies =
+        String.join(
+            "",
+            AdminClient.fanOut(
+                access.addresses(), node -> AdminClient.of(node, INFO_TIMEOUT).info()));
+    if (replies.isEmpty()) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "no file was made: no node reports whether the keyspace has authentication.",
+          "Export again.");
+    }
+    return Pattern.compile("apexkv_etcd_auth_keyspaces:[\\d,]*\\b" + keyspace + "\\b")
+        .matcher(replies)
+        .find();
   }
 
   private static EtcdCopier.CopyProgress progress(ProgressLine line) {

@@ -174,9 +174,14 @@ class AsEtcdCommandTest {
 
   @Test
   void tokensExpireOnlyIfTheirFlagIsGiven() {
-    assertEquals(AuthSettings.LIKE_ETCD, auth("--auth-token=simple", "--bcrypt-cost=0"));
     assertEquals(
-        new AuthSettings(false, 12, Duration.ofSeconds(5)),
+        AuthSettings.LIKE_ETCD,
+        EtcdAuthFlags.of(
+            new EtcdFlags(
+                List.of("--auth-token=simple", "--bcrypt-cost=0", "--client-cert-auth"),
+                Map.of())));
+    assertEquals(
+        new AuthSettings(false, 12, Duration.ofSeconds(5), false),
         auth("--auth-token-ttl=5", "--bcrypt-cost=12"));
     assertEquals(Duration.ofMinutes(5), auth("--auth-token-ttl=0").tokenTtl());
     for (String flag :

@@ -76,7 +76,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CallersLikeEtcdTest {
 
   private static final int ROUNDS = Integer.getInteger("etcd.rounds", 3);
-  private static final AuthSettings AUTH = new AuthSettings(false, 4, Duration.ofHours(1));
+  private static final AuthSettings AUTH = new AuthSettings(false, 4, Duration.ofHours(1), true);
 
   private final SeededRequests draw = new SeededRequests(Long.getLong("etcd.seed", 1));
 

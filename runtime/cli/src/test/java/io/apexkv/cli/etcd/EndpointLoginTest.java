@@ -4,15 +4,23 @@ import static io.apexkv.cli.etcd.RawEtcd.bytes;
 import static io.apexkv.cli.etcd.RawEtcd.eventually;
 import static io.apexkv.cli.etcd.RawEtcd.statusOf;
 import static io.apexkv.cli.etcd.RawEtcd.watching;
+import static io.apexkv.kernel.users.Permission.MONITOR;
+import static io.apexkv.kernel.users.Permission.READ;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.NodeDialer;
+import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.EtcdEndpoint;
+import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.users.EtcdNames;
+import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.FeatureGate;
@@ -24,12 +32,14 @@ import io.etcd.jetcd.api.Permission;
 import io.etcd.jetcd.api.Role;
 import io.etcd.jetcd.api.User;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +63,7 @@ class EndpointLoginTest {
   @BeforeAll
   static void start() throws Exception {
     own = NodeWithEndpoint.plain(directory);
-    likeEtcd = own.anotherEndpoint(new AuthSettings(false, 4, Duration.ZERO));
+    likeEtcd = own.anotherEndpoint(new AuthSettings(false, 4, Duration.ZERO, true));
     eventually(() -> FeatureGate.ETCD_USERS.isOpenAt(own.link.leaderStatus().level()));
     Role.Builder role = Role.newBuilder().setName(bytes("app"));
     for (String key : List.of("a", "b")) {
@@ -95,8 +105,9 @@ class EndpointLoginTest {
     return client;
   }
 
-  private static List<String> lostPasswords() {
-    return EtcdAuth.of(own.link.leaderStatus().users(), own.link.keyspace()).lostPasswords();
+  private static List<String> oldPasswords() {
+    return EtcdAuth.of(own.link.leaderStatus().users(), own.link.keyspace())
+        .passwordsUnknownToEtcd();
   }
 
   @Test
@@ -109,13 +120,13 @@ class EndpointLoginTest {
                 Objects.requireNonNull(
                         table.userNamed(EtcdNames.stored(own.link.keyspace(), "old")))
                     .withSecrets(List.of(hash, Secrets.ofToken(token)))));
-    eventually(() -> lostPasswords().equals(List.of("old")));
+    eventually(() -> oldPasswords().equals(List.of("old")));
     try (RawEtcd before = new RawEtcd(own.endpoint.url())) {
       before.token = token;
       eventually(() -> statusOf(() -> before.count("a")).equals("OK"));
       try (RawWatches watch = before.watch(watching("old"));
           RawEtcd after = logIn(likeEtcd, "old", "older")) {
-        eventually(() -> lostPasswords().isEmpty());
+        eventually(() -> oldPasswords().isEmpty());
         eventually(
             () -> {
               after.logIn("old", "older");
@@ -124,6 +135,67 @@ class EndpointLoginTest {
         assertEquals(FAILED, statusOf(() -> after.logIn("old", "other")));
         assertEquals(before.put("old", ""), watch.next().getEvents(0).getKv().getModRevision());
       }
+    }
+  }
+
+  @Test
+  void anExportNamesAnOldHashAndItsImportLogsIn() throws Exception {
+    String name = EtcdNames.stored(own.link.keyspace(), "idle");
+    change(
+        table ->
+            table.with(table.newUser(name).withSecrets(List.of(Secrets.ofPassword("older", 1)))));
+    try {
+      copy("whole").complained("not on etcd: idle");
+    } finally {
+      change(table -> table.without(Objects.requireNonNull(table.userNamed(name))));
+    }
+    try (ClusterLink link = ClusterLink.await(List.of(own.address), "whole");
+        EtcdEndpoint copy = new EtcdEndpoint(link, NodeWithEndpoint.settingsOf());
+        RawEtcd client = new RawEtcd(copy.url())) {
+      assertEquals(FAILED, statusOf(() -> client.logIn("idle", "other")));
+      client.logIn("idle", "older");
+      eventually(() -> statusOf(client::grant).equals("OK"));
+    }
+  }
+
+  @Test
+  void anExportWithoutUsersRestoresClosed() throws Exception {
+    String token = Secrets.newToken();
+    var role =
+        new RoleRow("reader", List.of(Grant.of(MONITOR), new Grant(READ, own.link.keyspace(), "")));
+    change(
+        table ->
+            table
+                .with(role)
+                .with(
+                    table
+                        .newUser("reader")
+                        .withRoles(List.of("reader"))
+                        .withSecrets(List.of(Secrets.ofToken(token)))));
+    copy("closed", "--token-file=" + Files.writeString(directory.resolve("token"), token))
+        .complained("root as the only user");
+    try (ClusterLink link = ClusterLink.await(List.of(own.address), "closed")) {
+      EtcdAuth auth = EtcdAuth.of(link.leaderStatus().users(), link.keyspace());
+      assertTrue(auth.isEnabled());
+      assertEquals(List.of("root"), auth.lostPasswords());
+    }
+  }
+
+  /** Exports the keyspace, and imports it under another name. Returns the export's run. */
+  private static ApexRun copy(String keyspace, String... login) {
+    String file = directory.resolve(keyspace + ".db").toString();
+    String servers = "--servers=" + own.address;
+    try {
+      ApexRun export =
+          ApexRun.apex(
+                  Stream.concat(
+                          Stream.of("export", "--etcd-snapshot", file, servers), Stream.of(login))
+                      .toArray(String[]::new))
+              .ended(0);
+      ApexRun.apex("import", file, servers, "--keyspace=" + keyspace).ended(0);
+      return export;
+    } finally {
+      NodeConnector.configure(_ -> NodeDialer.PLAIN);
     }
   }
 

@@ -72,7 +72,7 @@ final class NodeWithEndpoint implements AutoCloseable {
         link, new EtcdEndpoint.Settings(usual.address(), usual.tls(), services, null));
   }
 
-  private static EtcdEndpoint.Settings settingsOf(String... options) {
+  static EtcdEndpoint.Settings settingsOf(String... options) {
     String[] all = Stream.concat(Stream.of("--port=0"), Stream.of(options)).toArray(String[]::new);
     return CommandLine.populateCommand(new EtcdCommand(), all).settings();
   }

@@ -6,11 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.DirectoryCopies;
+import io.apexkv.cli.users.UserClient;
 import io.apexkv.client.core.Address;
 import io.apexkv.console.shell.Subprocess;
+import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.ClosedPort;
+import io.apexkv.kernel.users.EtcdNames;
+import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.server.node.Opened;
 import java.io.IOException;
 import java.net.Socket;
@@ -86,6 +93,30 @@ class EtcdRunbookTest {
     assertEquals("late", first.ctl("--user=late:comer user get late").split("\\s+", -1)[1]);
     first.ctl(ROOT + "lease revoke " + lease);
     assertEquals("", first.ctl(ROOT + GET + "app/leased"));
+  }
+
+  @Test
+  void anEarlyAuthEnableClosesThePeerPort() throws Exception {
+    RunbookMember sole = members(null, "a").getFirst();
+    sole.start(sole.initialFlags(List.of(sole)));
+    sole.awaitCtl("put secret swordfish");
+    enableAuth(sole);
+    String[] get = {"cli", "--servers=" + sole.peerAddress, "--keyspace=etcd", "-c", "GET secret"};
+    Deployment.await(() -> ApexRun.apex(get).says("may not read"));
+
+    sole.ctl(ROOT + "auth disable");
+    Deployment.await(() -> ApexRun.apex(get).says("swordfish"));
+    UserClient users = new UserClient(List.of(sole.peerAddress));
+    try (ClusterLink link = ClusterLink.await(List.of(sole.peerAddress), "etcd")) {
+      int keyspace = link.keyspace();
+      RoleRow enabled = new RoleRow(EtcdNames.authEnabled(keyspace), List.of());
+      NodeConnector.configure(_ -> NodeDialer.PLAIN.asMember());
+      // What 'auth enable' writes just before the level rises.
+      users.change(table -> ClosedPort.followLater(table.with(enabled), keyspace));
+    } finally {
+      NodeConnector.configure(_ -> NodeDialer.PLAIN);
+    }
+    Deployment.await(() -> ApexRun.apex(get).says("may not read"));
   }
 
   /** All that must survive a move. It also checks who is refused. */

@@ -1,5 +1,6 @@
 package io.apexkv.cli.users;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -21,6 +22,7 @@ import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.Permissions;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
 import io.apexkv.server.access.AuthContext;
@@ -77,6 +79,11 @@ class ClosedPortTest {
     assertTrue(logIn(closed, "127.0.0.1", "root", "pw8").isUnlimited());
     assertFalse(logIn(closed, "127.0.0.1", "etcd7.root", "pw7").isUnlimited());
     assertEquals(enabled, ClosedPort.follow(closed, 9));
+
+    UserTable pending = ClosedPort.followLater(enabled, 8);
+    assertTrue(ClosedPort.isPending(pending, 8));
+    assertNull(ClosedPort.of(pending));
+    assertEquals(closed, ClosedPort.follow(pending, 8));
 
     UserTable restricted = closed.with(closed.users().getFirst().withRoles(List.of()));
     assertTrue(restricted.permissionsOf(Principal.UNKNOWN).isEmpty());
@@ -158,6 +165,7 @@ class ClosedPortTest {
       assertTrue(own.history("etcd").get("secret").isPresent());
       assertFalse(new AdminClient(member, address, TIMEOUT).checkpoint(Instant.EPOCH).isEmpty());
       assertHistoryIsRefused(address);
+      assertNoLoginMakesAMember(address);
 
       List<String> wrong = new ArrayList<>();
       for (RightsTableTest.Row row : RightsTableTest.rows()) {
@@ -174,6 +182,20 @@ class ClosedPortTest {
       assertEquals(List.of(), wrong);
     } finally {
       NodeConnector.configure(_ -> NodeDialer.PLAIN);
+    }
+  }
+
+  private static void assertNoLoginMakesAMember(String address) throws IOException {
+    String announcement = new String(ClientFrame.memberAnnouncement(), ISO_8859_1);
+    for (String name : List.of("\0member", announcement)) {
+      NodeDialer pretender = NodeDialer.PLAIN.as(name, "-");
+      assertThrows(
+          IOException.class,
+          () -> new AdminClient(pretender, address, TIMEOUT).checkpoint(Instant.EPOCH));
+      // After a refused login, a client retries until its timeout.
+      try (ApexClient client = pretender.client(address).timeout(Duration.ofSeconds(1)).build()) {
+        assertThrows(ApexException.class, () -> client.get("out:a"));
+      }
     }
   }
 

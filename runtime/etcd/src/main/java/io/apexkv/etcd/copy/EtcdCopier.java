@@ -15,8 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Implements the etcd modes of {@code apex import} and {@code apex export}. */
 public final class EtcdCopier {
@@ -51,6 +54,8 @@ public final class EtcdCopier {
   public interface CopyProgress {
     void show(String step, long keys, long allKeys);
   }
+
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdCopier.class);
 
   private EtcdCopier() {}
 
@@ -98,19 +103,23 @@ public final class EtcdCopier {
   public static long writeSnapshot(
       HistoryCalls keyspace, Supplier<EtcdAuth> users, Path file, Runnable onProgress)
       throws IOException {
-    return new EtcdExport(new BlockingKeyspace(keyspace), (_, _, _) -> onProgress.run())
-        .writeTo(file, () -> users.get())
-        .revision;
+    Copied copied =
+        new EtcdExport(new BlockingKeyspace(keyspace), (_, _, _) -> onProgress.run())
+            .writeTo(file, () -> users.get());
+    copied.warnings.forEach(warning -> LOG.warn("a snapshot is incomplete. {}", warning));
+    return copied.revision;
   }
 
   /**
    * Writes a keyspace into an empty file, as a snapshot that etcd can restore.
    *
    * @param users yields the user table; nothing if the caller may not read it
+   * @param hasAuth whether a keyspace id has authentication; asked only without the user table
    */
   public static Copied save(
       HistorySender cluster,
       Supplier<Optional<UserTable>> users,
+      IntPredicate hasAuth,
       String keyspace,
       Path file,
       CopyProgress progress)
@@ -119,8 +128,7 @@ public final class EtcdCopier {
       BlockingKeyspace source = BlockingKeyspace.find(cluster, keyspace);
       int id = source.calls().keyspace();
       Copied copied =
-          new EtcdExport(source, progress)
-              .writeTo(file, () -> users.get().map(table -> EtcdAuth.of(table, id)).orElse(null));
+          new EtcdExport(source, progress).writeTo(file, () -> authOf(users.get(), hasAuth, id));
       return new Copied(
           copied.revision,
           copied.keys,
@@ -135,5 +143,13 @@ public final class EtcdCopier {
               ? "Stop what compacts the keyspace, such as kube-apiserver, and export again."
               : "Then export again.");
     }
+  }
+
+  private static @Nullable EtcdAuth authOf(
+      Optional<UserTable> users, IntPredicate hasAuth, int keyspace) {
+    if (users.isPresent()) {
+      return EtcdAuth.of(users.get(), keyspace);
+    }
+    return hasAuth.test(keyspace) ? UserImport.CLOSED : null;
   }
 }

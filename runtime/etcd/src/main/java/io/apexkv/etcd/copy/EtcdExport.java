@@ -2,10 +2,12 @@ package io.apexkv.etcd.copy;
 
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.client.history.KeyVersion;
+import io.apexkv.console.shell.Printable;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -46,10 +48,24 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
   }
 
   private static List<String> warnings(@Nullable EtcdAuth auth) {
-    return auth == null
-        ? List.of(
-            "The file has no users, so it restores without authentication. To include them, log"
-                + " in with the permission 'backup'.")
-        : UserImport.passwordWarning(auth);
+    if (auth == null) {
+      return List.of(
+          "The file has no users, so it restores without authentication. To include them, log"
+              + " in with the permission 'backup'.");
+    }
+    List<String> warnings = new ArrayList<>(UserImport.passwordWarning(auth));
+    if (auth.equals(UserImport.CLOSED)) {
+      warnings.add(
+          "The file restores with authentication enabled, and root as the only user. To include"
+              + " other users, log in with the permission 'backup'.");
+    }
+    if (!auth.passwordsUnknownToEtcd().isEmpty()) {
+      warnings.add(
+          "The passwords of these users work after a restore on ApexKV, but not on etcd: "
+              + Printable.of(String.join(", ", auth.passwordsUnknownToEtcd()))
+              + ". Before a move to etcd, log in once as each user at level 4, or set a password of"
+              + " at most 72 bytes. Then save again.");
+    }
+    return warnings;
   }
 }

@@ -1,5 +1,7 @@
 package io.apexkv.etcd.link;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
@@ -15,10 +17,13 @@ import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
@@ -154,6 +159,27 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   @Override
   public LeaderStatus leaderStatus() {
     return Objects.requireNonNull(leaderStatus);
+  }
+
+  /** Asks the map's leader, unless the polled level has all features of etcd's users. */
+  @Override
+  public int currentLevel() {
+    int polled = leaderStatus().level();
+    MapReport near = FeatureGate.ETCD_USERS.isOpenAt(polled) ? null : mapAt(lastResponder());
+    if (near == null) {
+      return polled;
+    }
+    ServerRow leader = near.map().server(near.mapLeader());
+    MapReport far = leader == null ? null : mapAt(leader.address());
+    boolean isSameCluster =
+        far != null && far.map().identity().lineage() == near.map().identity().lineage();
+    return Math.max(polled, (far != null && isSameCluster ? far : near).map().level());
+  }
+
+  private static @Nullable MapReport mapAt(String address) {
+    return AdminClient.of(address, LeaderPoller.RESPONSE_TIMEOUT)
+        .tryCall(NodeConnection::map)
+        .orElse(null);
   }
 
   @Override

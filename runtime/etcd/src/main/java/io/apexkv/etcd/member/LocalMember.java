@@ -183,9 +183,13 @@ public final class LocalMember implements AutoCloseable {
     return isWithheld ? member.unreachableClientUrls() : member.clientUrls();
   }
 
-  /** Whether enabling authentication closes the peer port. */
-  public boolean closesPeerPort() {
-    return settings.ownsCluster && report.map().allows(FeatureGate.CLOSED_PEER_PORT);
+  /**
+   * Whether enabling authentication closes the peer port, at this level or at one that the node
+   * offers.
+   */
+  public boolean closesPeerPort(int level) {
+    return settings.ownsCluster
+        && FeatureGate.CLOSED_PEER_PORT.isOpenAt(Math.max(level, report.programLevel()));
   }
 
   /** This node's alarms at the last poll. */

@@ -33,7 +33,6 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,27 +64,31 @@ final class AuthService {
     registry.add(AuthGrpc.getUserListMethod(), (_, call) -> listUsers(call));
     registry.add(AuthGrpc.getRoleGetMethod(), this::role);
     registry.add(AuthGrpc.getRoleListMethod(), (_, call) -> listRoles(call));
-    addChange(AuthGrpc.getAuthEnableMethod(), (_, users) -> withPeerPort(users.enable()));
-    addChange(AuthGrpc.getAuthDisableMethod(), (_, users) -> withPeerPort(users.disable()));
+    addChange(
+        AuthGrpc.getAuthEnableMethod(), (_, users) -> withPeerPort(users.with(users.enable())));
+    addChange(
+        AuthGrpc.getAuthDisableMethod(), (_, users) -> withPeerPort(users.with(users.disable())));
     addPreparedChange(
         AuthGrpc.getUserAddMethod(),
-        request -> {
+        (request, level) -> {
           var secrets =
               ProtocolExtensions.bytes(request, ProtocolExtensions.USER_OPTIONS)
                       .equals(ProtocolExtensions.NO_PASSWORD)
-                  ? secretsOf("", ByteString.EMPTY)
+                  ? secretsOf("", ByteString.EMPTY, level)
                   : secretsOf(
                       request.getPassword(),
-                      ProtocolExtensions.bytes(request, ProtocolExtensions.ADDED_HASH));
+                      ProtocolExtensions.bytes(request, ProtocolExtensions.ADDED_HASH),
+                      level);
           return users -> users.addUser(request.getName(), secrets);
         });
     addPreparedChange(
         AuthGrpc.getUserChangePasswordMethod(),
-        request -> {
+        (request, level) -> {
           var secrets =
               secretsOf(
                   request.getPassword(),
-                  ProtocolExtensions.bytes(request, ProtocolExtensions.CHANGED_HASH));
+                  ProtocolExtensions.bytes(request, ProtocolExtensions.CHANGED_HASH),
+                  level);
           return users -> users.setSecrets(request.getName(), secrets);
         });
     addChange(
@@ -122,14 +125,12 @@ final class AuthService {
    *
    * @param hash a bcrypt hash in base64, which counts if the password is empty
    */
-  private IntFunction<List<Secret>> secretsOf(String password, ByteString hash) {
+  private IntFunction<List<Secret>> secretsOf(String password, ByteString hash, int level) {
     if (password.isEmpty()) {
       return hash.isEmpty() ? _ -> List.of() : secretsOf(hash);
     }
     EtcdErrors.require(password.length() <= Secrets.MAX_BYTES, EtcdErrors.TOO_LARGE);
-    boolean usesBcrypt =
-        FeatureGate.ETCD_USERS.isOpenAt(link.leaderStatus().level())
-            && Secrets.fitsBcrypt(password);
+    boolean usesBcrypt = FeatureGate.ETCD_USERS.isOpenAt(level) && Secrets.fitsBcrypt(password);
     List<Secret> secrets =
         LoginService.withToken(
             usesBcrypt
@@ -152,9 +153,13 @@ final class AuthService {
     return user -> List.of(Secrets.ofHash(hash, user));
   }
 
-  private UserTable withPeerPort(UserTable table) {
-    boolean follows = served.local != null && served.local.closesPeerPort();
-    return follows ? ClosedPort.follow(table, served.keyspace()) : table;
+  private UserTable withPeerPort(EtcdUsers users) {
+    if (served.local == null || !served.local.closesPeerPort(users.level())) {
+      return users.table();
+    }
+    return FeatureGate.CLOSED_PEER_PORT.isOpenAt(users.level())
+        ? ClosedPort.follow(users.table(), users.keyspace())
+        : ClosedPort.followLater(users.table(), users.keyspace());
   }
 
   private void status(EtcdCall<AuthEnableResponse> call) {
@@ -208,7 +213,7 @@ final class AuthService {
     EtcdUsers users = served.users();
     var reply =
         AuthRoleListResponse.newBuilder()
-            .addAllRoles(users.namesOf(users.table().roles().stream().map(RoleRow::name)));
+            .addAllRoles(users.namesOf(users.roles().stream().map(RoleRow::name)));
     answer(call, header -> reply.setHeader(header).build());
   }
 
@@ -226,32 +231,40 @@ final class AuthService {
 
   private <Q extends Message, R extends Message> void addChange(
       MethodDescriptor<Q, R> method, BiFunction<Q, EtcdUsers, UserTable> change) {
-    addPreparedChange(method, request -> users -> change.apply(request, users));
+    addPreparedChange(method, (request, _) -> users -> change.apply(request, users));
   }
 
   /**
-   * @param prepare does slow work, such as password hashing. It runs once on the worker, before the
-   *     write's timeout starts; the change that it returns runs for each attempt.
+   * @param prepare does slow work, such as password hashing, for the cluster's level. It runs once
+   *     on the worker, before the write's timeout starts; the change that it returns runs for each
+   *     attempt.
    */
   private <Q extends Message, R extends Message> void addPreparedChange(
-      MethodDescriptor<Q, R> method, Function<Q, Function<EtcdUsers, UserTable>> prepare) {
-    registry.add(method, (request, call) -> start(method, call, () -> prepare.apply(request)));
+      MethodDescriptor<Q, R> method,
+      BiFunction<Q, Integer, Function<EtcdUsers, UserTable>> prepare) {
+    registry.add(
+        method, (request, call) -> start(method, call, level -> prepare.apply(request, level)));
   }
 
   private <R> void start(
       MethodDescriptor<?, R> method,
       EtcdCall<R> call,
-      Supplier<Function<EtcdUsers, UserTable>> prepare) {
+      IntFunction<Function<EtcdUsers, UserTable>> prepare) {
     call.authorizer().requireRoot();
     EtcdErrors.require(pending.tryAcquire(), EtcdErrors.TOO_MANY_REQUESTS);
     LOG.info("the user '{}' calls {}", call.authorizer().user().name(), method.getBareMethodName());
-    EtcdUsers before = served.users();
+    int keyspace = served.keyspace();
     call.after(
-        CompletableFuture.supplyAsync(prepare, worker)
-            .thenCompose(
-                change ->
-                    link.changeUsers(
-                        table -> apply(change, before.with(table), call.caller), worker))
+        CompletableFuture.supplyAsync(
+                () -> {
+                  int level = link.currentLevel();
+                  Function<EtcdUsers, UserTable> change = prepare.apply(level);
+                  return link.changeUsers(
+                      table -> apply(change, new EtcdUsers(table, keyspace, level), call.caller),
+                      worker);
+                },
+                worker)
+            .thenCompose(Function.identity())
             .thenAccept(isDone -> EtcdErrors.require(isDone, EtcdErrors.TIMEOUT))
             .whenComplete((_, _) -> pending.release()),
         // The responses of all changes have only a header.
@@ -270,10 +283,11 @@ final class AuthService {
   /** Runs on the worker, with a table that may be newer than the one that admitted the call. */
   private UserTable apply(
       Function<EtcdUsers, UserTable> change, EtcdUsers users, EtcdCaller caller) {
-    new CallerAuthorizer(users, caller, served.auth.isStrict()).requireRoot();
+    new CallerAuthorizer(users, caller, served.auth).requireRoot();
     UserTable next = change.apply(users);
     // A node of an older release would not know what to refuse.
-    String problem = UserRules.problemOfLevel(next, link.leaderStatus().level());
+    String problem =
+        UserRules.problemOfLevel(next, Math.max(users.level(), link.leaderStatus().level()));
     EtcdErrors.require(
         problem.isEmpty(), Status.FAILED_PRECONDITION.withDescription("apexkv: " + problem));
     return next;

@@ -10,14 +10,17 @@ import java.time.Duration;
  *     some keys sees only its own leases, and a stream ends with any permission or its password
  * @param bcryptCost the cost of new password hashes
  * @param tokenTtl how long an unused token stays valid; zero for ever
+ * @param logsInByCommonName whether a certificate's common name selects etcd's user of that name. A
+ *     certificate that was assigned to a user with ./apex always selects that user.
  */
-public record AuthSettings(boolean isStrict, int bcryptCost, Duration tokenTtl) {
+public record AuthSettings(
+    boolean isStrict, int bcryptCost, Duration tokenTtl, boolean logsInByCommonName) {
 
   /** For a separate endpoint. */
   public static final AuthSettings STRICT =
-      new AuthSettings(true, Secrets.BCRYPT_COST, Duration.ZERO);
+      new AuthSettings(true, Secrets.BCRYPT_COST, Duration.ZERO, true);
 
   /** For an endpoint inside a node. */
   public static final AuthSettings LIKE_ETCD =
-      new AuthSettings(false, Secrets.BCRYPT_COST, Duration.ZERO);
+      new AuthSettings(false, Secrets.BCRYPT_COST, Duration.ZERO, true);
 }

@@ -56,15 +56,16 @@ final class CallerAuthorizer {
   private final boolean mayAccessKeyspace;
   private final boolean mayMonitor;
 
-  CallerAuthorizer(EtcdUsers users, EtcdCaller caller, boolean isStrict) {
-    this(users, caller, isStrict, userOf(users, caller));
+  CallerAuthorizer(EtcdUsers users, EtcdCaller caller, AuthSettings settings) {
+    this(users, caller, settings, userOf(users, caller, settings));
   }
 
   /**
    * @param known the caller's user; null if its credentials name none
    */
-  CallerAuthorizer(EtcdUsers users, EtcdCaller caller, boolean isStrict, @Nullable UserRow known) {
-    this.isStrict = isStrict;
+  CallerAuthorizer(
+      EtcdUsers users, EtcdCaller caller, AuthSettings settings, @Nullable UserRow known) {
+    isStrict = settings.isStrict();
     keyspace = users.keyspace();
     user =
         known != null ? known : Objects.requireNonNull(users.table().user(Principal.DEFAULT_USER));
@@ -72,12 +73,13 @@ final class CallerAuthorizer {
     hasInvalidToken = mustLogIn && !caller.token().isEmpty();
     Permissions granted = users.table().permissionsOf(user);
     permissions = mustLogIn ? Permissions.NONE : granted;
-    denial = mustLogIn ? loginError(caller) : EtcdErrors.PERMISSION_DENIED;
+    boolean hasName = settings.logsInByCommonName() && !caller.subject().isEmpty();
+    denial = mustLogIn ? loginError(caller, hasName) : EtcdErrors.PERMISSION_DENIED;
     isRoot = permissions.has(Permission.ADMIN) || (known != null && users.isRoot(known));
     if (mustLogIn) {
       etcdPermissions = new EtcdPermissions(List.of());
-      // For etcd, any verified certificate is a user, if only one without roles.
-      boolean isCertified = caller.token().isEmpty() && !caller.subject().isEmpty();
+      // For etcd, any common name that counts is a user, if only one without roles.
+      boolean isCertified = caller.token().isEmpty() && hasName;
       mayAccessKeyspace = !isStrict && isCertified && granted.has(Permission.MONITOR);
     } else if (users.owns(user.name())) {
       etcdPermissions = users.permissionsOf(user);
@@ -89,11 +91,11 @@ final class CallerAuthorizer {
     mayMonitor = mayAccessKeyspace || granted.has(Permission.MONITOR);
   }
 
-  private static Status loginError(EtcdCaller caller) {
+  private static Status loginError(EtcdCaller caller, boolean hasName) {
     if (!caller.token().isEmpty()) {
       return EtcdErrors.INVALID_TOKEN;
     }
-    return caller.subject().isEmpty() ? EtcdErrors.NO_USER_NAME : EtcdErrors.PERMISSION_DENIED;
+    return hasName ? EtcdErrors.PERMISSION_DENIED : EtcdErrors.NO_USER_NAME;
   }
 
   /** A callback that ignores the result. */
@@ -265,20 +267,22 @@ final class CallerAuthorizer {
   }
 
   /** A token outranks a certificate. Tokens count only while authentication is enabled. */
-  private static @Nullable UserRow userOf(EtcdUsers users, EtcdCaller caller) {
+  private static @Nullable UserRow userOf(
+      EtcdUsers users, EtcdCaller caller, AuthSettings settings) {
     if (users.isEnabled() && !caller.token().isEmpty()) {
       return ownerOf(Secrets.ofToken(caller.token()), users.table());
     }
+    boolean namesEtcdUser = users.isEnabled() && settings.logsInByCommonName();
     for (Secret commonName : Secrets.ofSubject(caller.subject())) {
       UserRow user = ownerOf(commonName, users.table());
-      user = user == null && users.isEnabled() ? users.findUser(commonName.text()) : user;
+      user = user == null && namesEtcdUser ? users.findUser(commonName.text()) : user;
       if (user != null) {
         return user;
       }
     }
     // A name of etcd's may have characters that the subject escapes.
     Matcher name = COMMON_NAME.matcher(caller.subject());
-    return users.isEnabled() && name.lookingAt()
+    return namesEtcdUser && name.lookingAt()
         ? users.findUser(name.group(1).replaceAll("\\\\(.)", "$1"))
         : null;
   }

@@ -56,16 +56,14 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
       }
     }
     List<Role> roles = new ArrayList<>();
-    for (RoleRow role : table.roles()) {
-      if (view.owns(role.name())) {
-        Role.Builder message =
-            Role.newBuilder().setName(ByteString.copyFromUtf8(role.name().substring(prefix)));
-        if (!role.equals(view.rootRole())) {
-          EtcdPermissions.of(role, keyspace)
-              .forEach(range -> message.addKeyPermission(EtcdPermissions.message(range)));
-        }
-        roles.add(message.build());
+    for (RoleRow role : view.roles()) {
+      Role.Builder message =
+          Role.newBuilder().setName(ByteString.copyFromUtf8(role.name().substring(prefix)));
+      if (!role.equals(view.rootRole())) {
+        EtcdPermissions.of(role, keyspace)
+            .forEach(range -> message.addKeyPermission(EtcdPermissions.message(range)));
       }
+      roles.add(message.build());
     }
     users.sort(Comparator.comparing(User::getName, ByteString.unsignedLexicographicalComparator()));
     roles.sort(Comparator.comparing(Role::getName, ByteString.unsignedLexicographicalComparator()));
@@ -124,11 +122,10 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
   /** In etcd, a user can have the role root although that was never added. */
   private List<RoleRow> roleRows(EtcdUsers view) {
     List<RoleRow> rows = new ArrayList<>();
-    boolean hasRoot = users.stream().anyMatch(user -> user.getRolesList().contains(EtcdUsers.ROOT));
     for (Role role : roles) {
       String name = role.getName().toStringUtf8();
       if (name.equals(EtcdUsers.ROOT)) {
-        hasRoot = true;
+        rows.add(view.rootRole());
       } else {
         List<RangeGrant> ranges =
             role.getKeyPermissionList().stream()
@@ -140,8 +137,9 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
                 new RoleRow(view.stored(name), List.of()), view.keyspace(), ranges));
       }
     }
-    if (hasRoot) {
-      rows.add(view.rootRole());
+    if (!rows.contains(view.rootRole())
+        && users.stream().anyMatch(user -> user.getRolesList().contains(EtcdUsers.ROOT))) {
+      rows.add(view.implicitRootRole());
     }
     return rows;
   }
@@ -152,6 +150,16 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
   public List<String> lostPasswords() {
     return users.stream()
         .filter(user -> hasPassword(user) && user.getPassword().isEmpty())
+        .map(user -> user.getName().toStringUtf8())
+        .toList();
+  }
+
+  /**
+   * The users whose hash is not bcrypt. ApexKV verifies it, but for etcd it matches no password.
+   */
+  public List<String> passwordsUnknownToEtcd() {
+    return users.stream()
+        .filter(user -> !user.getPassword().isEmpty() && user.getPassword().byteAt(0) != '$')
         .map(user -> user.getName().toStringUtf8())
         .toList();
   }
@@ -198,9 +206,9 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
 
   private static String hashOf(UserRow user) {
     return user.secrets().stream()
-        .filter(Secret::isBcrypt)
-        .map(Secrets::bcryptOf)
-        .findAny()
+        .filter(each -> each.kind() == Secret.Kind.PASSWORD)
+        .min(Comparator.comparing(each -> !each.isBcrypt()))
+        .map(Secrets::hashOf)
         .orElse("");
   }
 

@@ -92,7 +92,16 @@ record EtcdUsers(UserTable table, int keyspace, int level) {
   }
 
   RoleRow role(String name) {
-    return existing(table.roleNamed(stored(name)), "role name not found");
+    RoleRow role = table.roleNamed(stored(name));
+    return existing(implicitRootRole().equals(role) ? null : role, "role name not found");
+  }
+
+  /** The roles that etcd would list. */
+  List<RoleRow> roles() {
+    RoleRow hidden = implicitRootRole();
+    return table.roles().stream()
+        .filter(role -> owns(role.name()) && !role.equals(hidden))
+        .toList();
   }
 
   UserTable enable() {
@@ -129,7 +138,7 @@ record EtcdUsers(UserTable table, int keyspace, int level) {
   /** The role root need not be added first. */
   UserTable grantRole(String name, String role) {
     UserRow user = user(name);
-    RoleRow granted = role.equals(ROOT) ? rootRole() : role(role);
+    RoleRow granted = role.equals(ROOT) ? grantedRootRole() : role(role);
     requireOnlyThisKeyspace(user.withRoles(List.of(granted.name())));
     return table
         .with(granted)
@@ -162,6 +171,21 @@ record EtcdUsers(UserTable table, int keyspace, int level) {
 
   RoleRow rootRole() {
     return new RoleRow(stored(ROOT), List.of(new Grant(Permission.WRITE, keyspace, "")));
+  }
+
+  /**
+   * The role root of a snapshot in which users have it, although it was never added. The table
+   * needs a row for it. A redundant grant distinguishes that row from {@link #rootRole}.
+   */
+  RoleRow implicitRootRole() {
+    return new RoleRow(
+        stored(ROOT),
+        List.of(
+            new Grant(Permission.WRITE, keyspace, ""), new Grant(Permission.READ, keyspace, "")));
+  }
+
+  private RoleRow grantedRootRole() {
+    return table.roles().contains(implicitRootRole()) ? implicitRootRole() : rootRole();
   }
 
   UserTable deleteRole(String name) {

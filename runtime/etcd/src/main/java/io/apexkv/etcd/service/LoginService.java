@@ -130,7 +130,7 @@ final class LoginService {
                     Secret digest = Secrets.ofToken(derived);
                     boolean isFirst =
                         !secrets.contains(digest)
-                            && hash.isBcrypt()
+                            && (hash.isBcrypt() || Secrets.isImported(hash))
                             && Secrets.isPassword(hash, password);
                     return isFirst && user != null
                         ? store(user.id(), hash, List.of(digest)).thenApply(_ -> derived)

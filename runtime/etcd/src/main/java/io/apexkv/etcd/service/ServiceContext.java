@@ -166,16 +166,14 @@ final class ServiceContext {
     }
     return authorizers.computeIfAbsent(
         List.of(caller.subject(), caller.token()),
-        _ -> new CallerAuthorizer(users(), caller, auth.isStrict()));
+        _ -> new CallerAuthorizer(users(), caller, auth));
   }
 
   /** For a caller that has logged in as this user, whatever its credentials are worth by now. */
   CallerAuthorizer authorizerOf(EtcdCaller caller, int user) {
     return authorizers.computeIfAbsent(
         List.of(caller.subject(), caller.token(), user),
-        _ ->
-            new CallerAuthorizer(
-                users(), caller, auth.isStrict(), leaderStatus.users().user(user)));
+        _ -> new CallerAuthorizer(users(), caller, auth, leaderStatus.users().user(user)));
   }
 
   /** Why a new call is refused; null if it may start. */

@@ -20,7 +20,9 @@ import io.apexkv.server.access.Secrets;
 import io.etcd.jetcd.api.Permission;
 import io.etcd.jetcd.api.Role;
 import io.etcd.jetcd.api.User;
+import io.grpc.StatusRuntimeException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -142,6 +144,46 @@ class EtcdAuthTest {
     assertTrue(app.allows(WRITE, keys("x", "\0")));
     assertFalse(app.allows(READ, keys("x", "")));
     assertEquals(List.of(new Grant(WRITE, 7, "c")), users.role("mixed").grants());
+  }
+
+  @Test
+  void aHashOfOurOwnSurvivesRepeatedCopiesIntoOneTable() {
+    String own = Secrets.ofPassword("older", 1).text();
+    EtcdAuth old = new EtcdAuth(List.of(user("app", HASH), user("old", own)), List.of(), false);
+    UserTable twice = old.applyTo(old.applyTo(UserTable.OPEN, 7), 8);
+    assertEquals("", UserRules.problem(UserTable.OPEN, twice));
+    assertEquals(old, EtcdAuth.of(twice, 8));
+    var hash = new EtcdUsers(twice, 8, 4).user("old").secrets().getFirst();
+    assertTrue(Secrets.isPassword(hash, "older"));
+    assertFalse(Secrets.isPassword(hash, "other"));
+    assertEquals(List.of("old"), old.passwordsUnknownToEtcd());
+    assertEquals(List.of("app", "old"), old.withoutPasswords().lostPasswords());
+  }
+
+  @Test
+  void aRootRoleThatWasNeverAddedStaysUnlisted() {
+    EtcdAuth source = new EtcdAuth(List.of(user("root", HASH, "root")), List.of(), true);
+    EtcdUsers copy = users.with(source.applyTo(UserTable.OPEN, 7));
+    assertEquals(source, EtcdAuth.of(copy.table(), 7));
+    assertEquals(source, EtcdAuth.of(copy.grantRole("root", "root"), 7));
+    assertTrue(copy.permissionsOf(copy.user("root")).allows(WRITE, KeyInterval.all()));
+    assertEquals(List.of(copy.rootRole()), copy.with(copy.addRole("root")).roles());
+  }
+
+  @Test
+  void onlyAnAssignedCertificateCountsWithoutLoginsByCommonName() {
+    AuthSettings without = new AuthSettings(false, 4, Duration.ZERO, false);
+    EtcdCaller root = new EtcdCaller("CN=root", "", false, "");
+    new CallerAuthorizer(users, root, AuthSettings.LIKE_ETCD).requireRoot();
+    CallerAuthorizer refused = new CallerAuthorizer(users, root, without);
+    assertEquals(EtcdErrors.NO_USER_NAME, refused.denial());
+    assertThrows(StatusRuntimeException.class, refused::requireAccess);
+
+    UserTable open = users.disable();
+    var restricted = open.newUser("anna").withSecrets(List.of(Secrets.ofCertificate("anna")));
+    EtcdCaller anna = new EtcdCaller("CN=anna", "", false, "");
+    assertFalse(
+        new CallerAuthorizer(users.with(open.with(restricted)), anna, without).mayWriteAllKeys());
   }
 
   @Test

@@ -41,6 +41,10 @@ public final class Secrets {
   private static final Pattern PASSWORD =
       Pattern.compile("([1-9][0-9]{0,7}):((?:[0-9a-f]{2})+):[0-9a-f]+");
 
+  /** A hash of {@link #ofPassword}, with a user's id if it was imported. */
+  private static final Pattern OWN_HASH =
+      Pattern.compile("([1-9][0-9]{0,7}:[0-9a-f]{32}:[0-9a-f]{64})(:[0-9]+)?");
+
   private static final Pattern BCRYPT =
       Pattern.compile("\\$2[aby]\\$(0[4-9]|[12][0-9]|3[01])\\$[./A-Za-z0-9]{53}");
 
@@ -86,16 +90,33 @@ public final class Secrets {
   }
 
   /**
-   * The credential for a hash that was made elsewhere. Unless that is a bcrypt hash, it matches no
-   * password. The id keeps it unique, because users may share a hash.
+   * The credential for a hash that was made elsewhere. Unless that is a result of {@link #hashOf},
+   * it matches no password. The id keeps it unique, because users may share a hash.
    */
   public static Secret ofHash(String hash, int user) {
     Matcher parts = BCRYPT.matcher(hash);
-    return new Secret(Secret.Kind.PASSWORD, (parts.lookingAt() ? parts.group() : "") + ":" + user);
+    return new Secret(
+        Secret.Kind.PASSWORD, (parts.lookingAt() ? parts.group() : ownHashOf(hash)) + ":" + user);
+  }
+
+  /** A password's hash for {@link #ofHash}, in etcd's format or in ours; empty if it has none. */
+  public static String hashOf(Secret password) {
+    return password.isBcrypt() ? bcryptOf(password) : ownHashOf(password.text());
+  }
+
+  /** Whether a credential is a hash in our format that came through {@link #ofHash}. */
+  public static boolean isImported(Secret password) {
+    Matcher parts = OWN_HASH.matcher(password.text());
+    return parts.matches() && parts.group(2) != null;
+  }
+
+  private static String ownHashOf(String text) {
+    Matcher parts = OWN_HASH.matcher(text);
+    return parts.matches() ? parts.group(1) : "";
   }
 
   /** A credential's bcrypt hash; empty if it has none. */
-  public static String bcryptOf(Secret secret) {
+  private static String bcryptOf(Secret secret) {
     Matcher parts = BCRYPT.matcher(secret.text());
     return secret.isBcrypt() && parts.lookingAt() ? parts.group() : "";
   }
@@ -106,13 +127,13 @@ public final class Secrets {
     if (!hash.isEmpty()) {
       return OpenBSDBCrypt.checkPassword(hash, password.getBytes(StandardCharsets.UTF_8));
     }
-    Matcher parts = PASSWORD.matcher(secret.text());
+    String text = isImported(secret) ? hashOf(secret) : secret.text();
+    Matcher parts = PASSWORD.matcher(text);
     if (!parts.matches() || Integer.parseInt(parts.group(1)) > MAX_ROUNDS) {
       return false;
     }
     return areEqual(
-        secret.text(),
-        pbkdf2(password, HEX.parseHex(parts.group(2)), Integer.parseInt(parts.group(1))));
+        text, pbkdf2(password, HEX.parseHex(parts.group(2)), Integer.parseInt(parts.group(1))));
   }
 
   /**

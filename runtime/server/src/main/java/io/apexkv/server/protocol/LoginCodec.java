@@ -18,8 +18,7 @@ import java.nio.charset.StandardCharsets;
 final class LoginCodec implements Codec {
 
   private static final int COMMAND_AT = 4;
-  private static final ByteBuffer MEMBER_LOGIN =
-      ByteBuffer.wrap(ClientFrame.login(ClientFrame.MEMBER_NAME, ""));
+  private static final ByteBuffer MEMBER_LOGIN = ByteBuffer.wrap(ClientFrame.memberAnnouncement());
 
   private final Codec inner;
   private final int node;

@@ -31,7 +31,7 @@ final class LocalCommands {
         out.ok();
       }
       case APEXKV -> AdminCommands.run(words, talk);
-      case INFO -> ServerFacts.info(words, talk.port);
+      case INFO -> ServerFacts.info(words, talk.port, talk.sink().badge().known().table());
       case COMMAND -> ServerFacts.command(words, out);
       case CONFIG -> ServerFacts.config(words, talk.port);
       // Cluster clients would place keys by another hash.

@@ -20,6 +20,9 @@ public final class RedisCodec implements Codec {
   /** SET with all of its options has no more. */
   private static final int WORDS_OF_ONE_KEY = 7;
 
+  private static final ByteBuffer MEMBER_LINE =
+      ByteBuffer.wrap(ClientFrame.memberAnnouncementLine());
+
   private final RedisPort port;
   private final Conversation talk;
   private final CommandFramer framer = new CommandFramer();
@@ -83,6 +86,9 @@ public final class RedisCodec implements Codec {
       if (!isWhole) {
         return longCommand != null && longCommand.move(longCommand.size());
       }
+      if (!hasHadCommand && longCommand == null && takeMemberAnnouncement(in, to)) {
+        return true;
+      }
       split(longCommand == null ? in : longCommand);
     } catch (RedisError invalid) {
       to.refuse(ErrorWord.MALFORMED, invalid.sentence());
@@ -103,6 +109,18 @@ public final class RedisCodec implements Codec {
     longCommand = null;
     framer.reset();
     afterCommand(in, to);
+    return true;
+  }
+
+  private boolean takeMemberAnnouncement(Received in, RequestSink to) {
+    if (commandBytes != MEMBER_LINE.capacity()
+        || !in.first(commandBytes).slice(in.offset(), commandBytes).equals(MEMBER_LINE)) {
+      return false;
+    }
+    to.badge().becomeMember();
+    port.out.ok();
+    in.consume(commandBytes);
+    framer.reset();
     return true;
   }
 

@@ -1,7 +1,6 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.access.AuthContext;
 import io.apexkv.server.access.LoginFailure;
 import io.apexkv.server.access.Secrets;
@@ -23,12 +22,7 @@ final class RedisLogin implements Errand {
     this.conversation = conversation;
     this.reply = reply;
     String user = name == 0 ? "" : text(words, name);
-    if (user.equals(ClientFrame.MEMBER_NAME)) {
-      conversation.sink().badge().becomeMember();
-      reply.run();
-    } else {
-      attempt = conversation.sink().badge().logIn(user, text(words, secret));
-    }
+    attempt = conversation.sink().badge().logIn(user, text(words, secret));
   }
 
   /** {@code AUTH token}, or {@code AUTH user secret}. */

@@ -1,5 +1,8 @@
 package io.apexkv.server.protocol.redis;
 
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.EtcdNames;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -37,7 +41,7 @@ final class ServerFacts {
   }
 
   /** It leaves out what a node can't tell at once, such as the number of keys. */
-  private static List<Section> sections(RedisPort port) {
+  private static List<Section> sections(RedisPort port, @Nullable UserTable users) {
     RedisNodeInfo node = port.facts();
     return List.of(
         new Section(
@@ -59,6 +63,7 @@ final class ServerFacts {
                 fact("apexkv_peer_tls", node.requiresPeerTls() ? "required" : "no"),
                 fact("apexkv_peer_port_risk", node.peerPortRisk().word()),
                 fact("apexkv_etcd_keyspace", node.etcdKeyspace()),
+                fact("apexkv_etcd_auth_keyspaces", users == null ? "" : etcdAuthKeyspaces(users)),
                 fact("apexkv_partitions", port.placement.partitions()),
                 fact("apexkv_leader_balancing", node.balancesLeaders() ? "yes" : "no"),
                 fact(
@@ -80,6 +85,14 @@ final class ServerFacts {
             List.of(fact("loading", node.isLoading() ? 1 : 0), fact("aof_enabled", 1))),
         new Section("Replication", List.of(fact("role", "master"))),
         new Section("Cluster", List.of(fact("cluster_enabled", 0))));
+  }
+
+  private static String etcdAuthKeyspaces(UserTable users) {
+    return users.roles().stream()
+        .mapToInt(role -> EtcdNames.markedKeyspace(role.name(), EtcdNames.AUTH_ENABLED))
+        .filter(keyspace -> keyspace != 0)
+        .mapToObj(Integer::toString)
+        .collect(Collectors.joining(","));
   }
 
   private static List<Fact> settings(RedisNodeInfo node) {
@@ -120,7 +133,7 @@ final class ServerFacts {
   }
 
   /** {@code INFO [section ...]}. */
-  static void info(RedisWords words, RedisPort port) {
+  static void info(RedisWords words, RedisPort port, @Nullable UserTable users) {
     requireFewWords(words);
     boolean all =
         words.count() == 1
@@ -128,7 +141,7 @@ final class ServerFacts {
             || has(words, "DEFAULT")
             || has(words, "EVERYTHING");
     List<String> texts = new ArrayList<>();
-    for (Section section : sections(port)) {
+    for (Section section : sections(port, users)) {
       if (all || has(words, section.name().toUpperCase(Locale.ROOT))) {
         StringBuilder text = new StringBuilder("# " + section.name() + "\r\n");
         section.facts().forEach(fact -> text.append(fact.name() + ":" + fact.text() + "\r\n"));
