@@ -54,7 +54,11 @@ record RestoreMarker(Path directory) {
   void begin(RestoredDirectory restore) throws IOException {
     // The next write syncs the directory.
     Files.writeString(pending(), restore.hasAuth() ? "" : "without authentication\n");
-    ChecksummedTextFile.writeDurably(file(), restore.digest() + "\n" + secondOf(database()) + "\n");
+    write(restore.digest());
+  }
+
+  private void write(String digest) throws IOException {
+    ChecksummedTextFile.writeDurably(file(), digest + "\n" + secondOf(database()) + "\n");
     Files.setLastModifiedTime(file(), Files.getLastModifiedTime(database()));
   }
 
@@ -74,6 +78,9 @@ record RestoreMarker(Path directory) {
               .formatted(directory),
           "To restore etcd's data, move the folder apexkv away on every member. To keep ApexKV's"
               + " data, move the folder member away.");
+    }
+    if (Files.exists(database()) && !secondOf(file()).equals(secondOf(database()))) {
+      write(saved.getFirst()); // else a later restore of this snapshot would pass as a copy too
     }
   }
 

@@ -1,6 +1,7 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -11,12 +12,14 @@ import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.etcd.copy.EtcdCopier;
+import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -61,7 +64,14 @@ final class EtcdCopyRunner {
     try (ProgressLine line = new ProgressLine(screen)) {
       EtcdCopier.UserWriter users =
           (id, change) -> {
-            var _ = access.users().change(change);
+            List<Integer> live = access.histories().names().stream().map(HistoryName::id).toList();
+            var _ =
+                access
+                    .users()
+                    .change(
+                        table ->
+                            change.apply(
+                                live.contains(id) ? EtcdAuth.withoutDropped(table, live) : table));
             PeerPortUpdate.closeIfOpen(access, keyspace, id);
           };
       HistorySender sender = (request, then) -> access.client().submit(request, then);

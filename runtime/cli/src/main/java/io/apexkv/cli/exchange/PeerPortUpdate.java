@@ -20,9 +20,6 @@ final class PeerPortUpdate {
 
   /** Before the first key: an open port must not expose protected keys, even after a crash. */
   static void closeIfOpen(ClusterConnection cluster, String keyspace, int id) throws IOException {
-    if (NodeConnector.tls(cluster.addresses().getFirst()) != null) {
-      return;
-    }
     UserTable table = cluster.users().newest().table();
     if (table.hasEtcdAuth(id) && ClosedPort.of(table) == null) {
       run(cluster, keyspace);

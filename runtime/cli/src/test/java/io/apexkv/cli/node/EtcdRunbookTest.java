@@ -182,6 +182,9 @@ class EtcdRunbookTest {
       assertEquals("new", member.awaitCtl(ROOT + GET + "k"));
       assertFalse(member.log().contains("imports the snapshot"));
     }
+    assertEquals(
+        Files.getLastModifiedTime(killed.data.resolve("member/snap/db")),
+        Files.getLastModifiedTime(killed.data.resolve("restored-from")));
   }
 
   @Test

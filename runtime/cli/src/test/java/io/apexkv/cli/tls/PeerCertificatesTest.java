@@ -169,7 +169,9 @@ class PeerCertificatesTest {
     TlsIdentity peer = peerOf(ca, "203.0.113.2");
     server = tlsOf(own, own, policy);
     ServerTls caller = tlsOf(peer, peer, policy);
+    revoked.add(ca.certificate()); // as if a revoked certificate had its serial number
     assertTrue(connects(caller, "a.invalid"));
+    revoked.clear();
     for (TlsIdentity each : List.of(own, peer)) {
       revoked.add(each.certificate());
       assertFalse(connects(caller, "a.invalid"));

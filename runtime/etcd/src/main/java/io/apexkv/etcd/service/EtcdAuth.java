@@ -1,6 +1,7 @@
 package io.apexkv.etcd.service;
 
 import com.google.protobuf.ByteString;
+import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RangeGrant;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * etcd's users, roles and state of authentication, as its snapshots store them. Converts them from
@@ -192,6 +194,26 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
                 ? changed.setName(user.getName()).addAllRoles(user.getRolesList()).build()
                 : user);
     return new EtcdAuth(all, roles, isEnabled);
+  }
+
+  /**
+   * Removes the users and roles of dropped keyspaces, which would fill the table. Users with other
+   * roles stay, and so do those with the role root, which may own the closed peer port.
+   */
+  public static UserTable withoutDropped(UserTable table, List<Integer> liveKeyspaces) {
+    Predicate<String> isDropped =
+        name ->
+            EtcdNames.isStored(name)
+                && liveKeyspaces.stream().noneMatch(id -> viewOf(table, id).owns(name));
+    Predicate<String> isUseless = isDropped.and(role -> !role.endsWith(".root"));
+    List<UserRow> users = new ArrayList<>(table.users());
+    users.removeIf(
+        user -> isDropped.test(user.name()) && user.roles().stream().allMatch(isUseless));
+    Set<String> granted = new HashSet<>();
+    users.forEach(user -> granted.addAll(user.roles()));
+    List<RoleRow> roles = new ArrayList<>(table.roles());
+    roles.removeIf(role -> isDropped.test(role.name()) && !granted.contains(role.name()));
+    return new UserTable(table.highestUser(), users, roles);
   }
 
   /** Hashes must not reach a log. */

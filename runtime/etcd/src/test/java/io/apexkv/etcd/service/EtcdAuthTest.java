@@ -199,4 +199,16 @@ class EtcdAuthTest {
         IllegalArgumentException.class,
         () -> new EtcdAuth(List.of(), List.of(), true).applyTo(table, 7));
   }
+
+  @Test
+  void onlyRootOutlivesADroppedKeyspace() {
+    UserTable both = saved.applyTo(table, 8);
+    assertEquals(both, EtcdAuth.withoutDropped(both, List.of(7, 8)));
+    UserTable left = EtcdAuth.withoutDropped(both, List.of(8));
+    assertEquals(EtcdAuth.of(both, 8), EtcdAuth.of(left, 8));
+    EtcdAuth dropped = EtcdAuth.of(left, 7);
+    assertEquals(List.of(bytes("root")), dropped.users().stream().map(User::getName).toList());
+    assertTrue(dropped.isEnabled());
+    assertTrue(left.roles().size() < both.roles().size());
+  }
 }

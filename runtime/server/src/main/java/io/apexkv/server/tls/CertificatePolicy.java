@@ -39,9 +39,10 @@ public record CertificatePolicy(
     }
   }
 
-  void checkRevocation(List<X509Certificate> certificates) throws CertificateException {
+  /** Not for the trusted CA, which may have the serial number of a certificate that it issued. */
+  void checkRevocation(List<X509Certificate> presented) throws CertificateException {
     if (revocations != null) {
-      revocations.check(certificates);
+      revocations.check(presented);
     }
   }
 }

@@ -41,8 +41,8 @@ final class InboundTrustManager implements X509TrustManager {
       if (etcdPolicy == null) {
         clientTrust.checkClientTrusted(chain, type);
       } else {
-        etcdPolicy.checkRevocation(
-            CertificateChains.verify(List.of(chain), clientCas, CertificateChains.Usage.CLIENT));
+        CertificateChains.verify(List.of(chain), clientCas, CertificateChains.Usage.CLIENT);
+        etcdPolicy.checkRevocation(List.of(chain));
         etcdPolicy.checkNames(chain[0]);
       }
       inventory.presented(chain, Instant.now());

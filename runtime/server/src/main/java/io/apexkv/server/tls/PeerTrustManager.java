@@ -71,7 +71,8 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     if (cas.isEmpty() || leaf.equals(own.identity().certificate())) {
       return;
     }
-    policy.certificates().checkRevocation(CertificateChains.verify(chain, cas, Usage.SERVER));
+    CertificateChains.verify(chain, cas, Usage.SERVER);
+    policy.certificates().checkRevocation(chain);
     policy.certificates().checkNames(leaf);
     if (!CertificateNames.isFor(leaf, host)) {
       throw new CertificateException("the peer certificate has no alternative name for " + host);
@@ -86,7 +87,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     X509Certificate leaf = chain.getFirst();
     boolean isOwn = leaf.equals(own.dialling().certificate());
     List<X509Certificate> path = isOwn ? chain : CertificateChains.verify(chain, cas, Usage.CLIENT);
-    policy.certificates().checkRevocation(path);
+    policy.certificates().checkRevocation(chain);
     if (!isOwn || !isLocal(caller)) { // members may share a certificate
       policy.certificates().checkNames(leaf);
     }
