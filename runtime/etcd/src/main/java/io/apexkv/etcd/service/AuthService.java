@@ -255,16 +255,16 @@ final class AuthService {
     LOG.info("the user '{}' calls {}", call.authorizer().user().name(), method.getBareMethodName());
     int keyspace = served.keyspace();
     call.after(
-        CompletableFuture.supplyAsync(
-                () -> {
+        CompletableFuture.completedFuture(prepare)
+            .thenComposeAsync(
+                atLevel -> {
                   int level = link.currentLevel();
-                  Function<EtcdUsers, UserTable> change = prepare.apply(level);
+                  Function<EtcdUsers, UserTable> change = atLevel.apply(level);
                   return link.changeUsers(
                       table -> apply(change, new EtcdUsers(table, keyspace, level), call.caller),
                       worker);
                 },
                 worker)
-            .thenCompose(Function.identity())
             .thenAccept(isDone -> EtcdErrors.require(isDone, EtcdErrors.TIMEOUT))
             .whenComplete((_, _) -> pending.release()),
         // The responses of all changes have only a header.
