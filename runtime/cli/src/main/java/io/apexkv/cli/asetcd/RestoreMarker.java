@@ -79,7 +79,7 @@ record RestoreMarker(Path directory) {
           "To restore etcd's data, move the folder apexkv away on every member. To keep ApexKV's"
               + " data, move the folder member away.");
     }
-    if (Files.exists(database()) && !secondOf(file()).equals(secondOf(database()))) {
+    if (Files.exists(database()) && !secondOf(file()).equals(saved.getLast())) {
       write(saved.getFirst()); // else a later restore of this snapshot would pass as a copy too
     }
   }

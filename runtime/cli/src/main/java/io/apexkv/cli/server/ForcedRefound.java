@@ -59,7 +59,9 @@ public final class ForcedRefound {
       if (report.map().servers().isEmpty()) {
         throw new IOException("the node has no cluster map yet");
       }
-      List<Integer> running = report.connected().stream().filter(id -> id != self).toList();
+      List<Integer> others =
+          report.map().servers().stream().map(ServerRow::id).filter(id -> id != self).toList();
+      List<Integer> running = others.stream().filter(report.connected()::contains).toList();
       if (!running.isEmpty()) {
         throw new UserMistake(
             "--force-new-cluster is set, but this member reaches %s of its cluster: %s."
@@ -74,8 +76,6 @@ public final class ForcedRefound {
             "With a quorum, start without the flag, and use 'etcdctl member remove'. To continue"
                 + " with this member alone, stop the others first.");
       }
-      List<Integer> others =
-          report.map().servers().stream().map(ServerRow::id).filter(id -> id != self).toList();
       if (others.isEmpty() || !deadline.pause(PAUSE)) {
         return others;
       }
