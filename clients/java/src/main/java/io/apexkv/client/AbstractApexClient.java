@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,6 +45,7 @@ public abstract class AbstractApexClient implements ApexClient {
 
   private final ReadFrom readFrom;
   private final LongPollLimiter pollTurns = new LongPollLimiter(100);
+  private final Releases releases = new Releases(this);
 
   /** A client without a connection. */
   protected AbstractApexClient(ReadFrom readFrom) {
@@ -110,6 +112,45 @@ public abstract class AbstractApexClient implements ApexClient {
   @Nullable
   String lockout() {
     return null;
+  }
+
+  /** Runs a step when a future is done. It must be repeatable; see {@link Watchdog}. */
+  <T> void when(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> step) {
+    var unusedStage = future.whenComplete(step);
+  }
+
+  /** Like {@link #when}, unless the future fails. */
+  final void then(CompletableFuture<?> future, Runnable step) {
+    when(
+        future,
+        (result, error) -> {
+          if (error == null) {
+            step.run();
+          }
+        });
+  }
+
+  /** Runs a step of its own, so that its failure does not repeat the calling step. */
+  final void now(Runnable step) {
+    then(CompletableFuture.completedFuture(true), step);
+  }
+
+  /** Completes a future with false if the event loop has not completed it within the timeout. */
+  void completeIfOverdue(CompletableFuture<Boolean> future) {}
+
+  /** Passes a resource to its caller, repeatably; false if the caller has stopped waiting. */
+  static <T> boolean deliver(CompletableFuture<T> caller, T resource) {
+    return caller.complete(resource)
+        || (!caller.isCompletedExceptionally() && resource.equals(caller.getNow(resource)));
+  }
+
+  Releases releases() {
+    return releases;
+  }
+
+  @Override
+  public CompletableFuture<Void> releaseAsync(Supplier<Transaction> release, Duration timeToLive) {
+    return releases().release(release, timeToLive);
   }
 
   /** Those of all watches on this client's connections. */
@@ -307,9 +348,10 @@ public abstract class AbstractApexClient implements ApexClient {
       CompletableFuture<T> pending, BooleanSupplier isWriting, Consumer<T> close) {
     try {
       return await(pending, isWriting);
-    } catch (ApexException failed) {
-      pending.cancel(false);
-      var unusedStage = pending.thenAccept(close);
+    } catch (ApexException | VirtualMachineError failed) {
+      if (!pending.complete(null)) { // unlike cancel, it needs no heap
+        var unusedStage = pending.thenAccept(close);
+      }
       throw failed;
     }
   }
@@ -326,11 +368,6 @@ public abstract class AbstractApexClient implements ApexClient {
   /** The time with the present cluster. A client that has only one cluster keeps this default. */
   Era era() {
     return new Era();
-  }
-
-  /** This client without its fencing tokens. */
-  AbstractApexClient unfenced() {
-    return this;
   }
 
   /** Waits for a request if this thread may, however it ends. */
@@ -453,17 +490,20 @@ public abstract class AbstractApexClient implements ApexClient {
 
   final <T> CompletableFuture<T> ask(ClientRequest request, Function<Outcome, T> result) {
     CompletableFuture<T> future = newFuture();
-    submit(
-        request,
+    RepeatableCompletion completion =
         outcome -> {
           if (outcome instanceof Outcome.Failed failed) {
             future.completeExceptionally(FailedException.of(failed.message()));
           } else if (outcome instanceof Outcome.Unknown unknown) {
             future.completeExceptionally(new UnknownOutcomeException(unknown.message()));
           } else {
+            if (request.isWrite()) {
+              releases().answered();
+            }
             future.complete(result.apply(outcome));
           }
-        });
+        };
+    submit(request, completion);
     return future;
   }
 

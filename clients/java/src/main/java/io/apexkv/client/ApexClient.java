@@ -21,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -550,6 +551,19 @@ public interface ApexClient extends AutoCloseable {
   CompletableFuture<Boolean> pingAsync(@Nullable String address);
 
   /**
+   * Releases a lock that is built on plain keys, as {@link Lock#closeAsync} does: the client sends
+   * a transaction until the cluster has answered, also through an outage.
+   *
+   * @param release asked before each attempt, and must not block. Its transaction may be applied
+   *     more than once, so it must compare the lock's owner.
+   * @param timeToLive how long to retry if the cluster refuses the transaction
+   * @return completes normally when the first attempt has ended, or the cluster is unavailable
+   */
+  default CompletableFuture<Void> releaseAsync(Supplier<Transaction> release, Duration timeToLive) {
+    return transactAsync(release.get()).handle((result, error) -> true).thenRun(() -> {});
+  }
+
+  /**
    * Submits a request without a future: the cheapest way. The completion is called on this client's
    * thread (or, if the request is refused, at once on the caller's) and must neither wait nor
    * throw.
@@ -563,7 +577,8 @@ public interface ApexClient extends AutoCloseable {
 
   /**
    * Ends every pending request, closes the sessions as far as that can be done at once, and then
-   * the connections. Later requests fail.
+   * the connections. Later requests fail. It first waits, for at most one timeout, for locks and
+   * leases that are being released.
    */
   @Override
   void close();

@@ -8,6 +8,8 @@ import io.apexkv.client.core.Era;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,16 +18,22 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /**
- * The client's only thread. No other thread calls the core or uses the sockets. Other threads put
+ * The client's event loop. No other thread calls the core or uses the sockets. Other threads put
  * requests into a queue, and wake this one only if it sleeps.
+ *
+ * <p>After an error, as when the application has filled the heap, the core may be half updated. The
+ * loop then replaces it: requests in flight end, and watches, locks and leases continue.
  */
 final class ClientLoop implements SocketTransport.Events {
 
@@ -39,18 +47,21 @@ final class ClientLoop implements SocketTransport.Events {
   private static final long REFRESH_NANOS = 5_000_000_000L;
 
   private static final long MILLI = 1_000_000L;
+  private static final long RECOVERY_PAUSE_NANOS = 100 * MILLI;
   private static final int ACTIONS_A_TURN = 1024;
 
   private final ClientSettings settings;
   private final Supplier<byte[]> login;
   private final Selector selector;
-  private final SocketTransport transport;
-  private final ClientCore core;
-  private final WatchCore watches;
+  private final Supplier<SocketTransport> transports;
+  private SocketTransport transport;
+  private volatile ClientCore core;
+  private WatchCore watches;
   private final Thread thread;
   private final long originNanos = System.nanoTime();
 
   private final ConcurrentLinkedQueue<Runnable> actions = new ConcurrentLinkedQueue<>();
+  private final Watchdog watchdog = new Watchdog(actions);
   private final AtomicBoolean sleeping = new AtomicBoolean();
 
   /** Requests handed over and not completed: the bound holds before they reach the queue. */
@@ -61,7 +72,10 @@ final class ClientLoop implements SocketTransport.Events {
   /** No action is run by the loop any more; who adds one then has to run it. */
   private volatile boolean ended;
 
-  private boolean closing;
+  /** The input that the watches have not finished. It is repeated after an error. */
+  private @Nullable ObjLongConsumer<WatchCore> watchInput;
+
+  private volatile boolean closing;
   private long nowNanos;
   private long refreshAtNanos = REFRESH_NANOS;
 
@@ -80,7 +94,9 @@ final class ClientLoop implements SocketTransport.Events {
     } catch (IOException e) {
       throw new UncheckedIOException("no selector can be opened", e);
     }
-    transport = new SocketTransport(selector, this, translator, InetAddress::getAllByName, tls);
+    transports =
+        () -> new SocketTransport(selector, this, translator, InetAddress::getAllByName, tls);
+    transport = transports.get();
     core = new ClientCore(settings, transport);
     watches = new WatchCore(settings, core);
     thread = new Thread(this::run, "apexkv-client");
@@ -94,7 +110,14 @@ final class ClientLoop implements SocketTransport.Events {
   }
 
   void start() {
+    // Error paths need these classes, and an initializer that runs out of heap fails permanently.
+    Object[] unused = {ErrorCause.CLOSED, ErrorWord.BUSY, Level.WARNING};
     thread.start();
+    watchdog.start();
+  }
+
+  Watchdog watchdog() {
+    return watchdog;
   }
 
   Era era() {
@@ -129,21 +152,87 @@ final class ClientLoop implements SocketTransport.Events {
                   + " bytes together)"));
       return;
     }
-    actions.add(
-        () ->
-            core.submit(
-                nowNanos,
-                request,
-                timeoutNanos,
-                outcome -> {
-                  release(bytes);
-                  completion.completed(outcome);
-                }));
+    try {
+      actions.add(new PendingRequest(request, timeoutNanos, completion));
+    } catch (VirtualMachineError exhausted) {
+      release(bytes);
+      throw exhausted;
+    }
+  }
+
+  /** A request until its completion has returned. The first of its outcomes counts. */
+  private final class PendingRequest extends Watchdog.Step implements Completion {
+    private final ClientRequest request;
+    private final int bytes;
+    private final long timeoutNanos;
+    private final Completion completion;
+    private final boolean isRepeatable;
+    private final long startNanos;
+    private volatile @Nullable Outcome answer;
+    private volatile @Nullable Outcome reported;
+
+    PendingRequest(ClientRequest request, long timeoutNanos, Completion completion) {
+      watchdog.super();
+      this.request = request;
+      this.timeoutNanos = timeoutNanos;
+      this.completion = completion;
+      bytes = request.bytes();
+      isRepeatable = completion instanceof RepeatableCompletion;
+      startNanos = isRepeatable ? clockNanos() : 0;
+    }
+
+    void submit() {
+      if (watchdog.add(this)) {
+        core.submit(nowNanos, request, timeoutNanos, this);
+      }
+    }
+
+    @Override
+    public void completed(Outcome outcome) {
+      if (answer == null) {
+        answer = outcome;
+        run();
+        if (reported instanceof Outcome.Unknown) {
+          request.completeLate(outcome);
+        }
+      }
+    }
+
+    @Override
+    boolean isDue() {
+      return reported != null
+          || (isRepeatable && clockNanos() - startNanos - Watchdog.GRACE_NANOS >= timeoutNanos);
+    }
+
+    @Override
+    void perform() {
+      Outcome outcome = reported;
+      if (outcome == null) {
+        outcome = answer;
+        if (outcome == null) {
+          actions.remove(this);
+          outcome =
+              request.unanswered(
+                  ErrorCause.TIMEOUT.message(
+                      "no answer came in time; the client is overloaded, or a callback blocks it"));
+        }
+        reported = outcome;
+        release(bytes);
+      } else if (!isRepeatable) {
+        return;
+      }
+      completion.completed(outcome);
+    }
   }
 
   /** Hands an input of the watches over. */
   void withWatches(ObjLongConsumer<WatchCore> input) {
-    later(() -> input.accept(watches, nowNanos));
+    later(
+        () -> {
+          watchInput = input;
+          input.accept(watches, nowNanos);
+          watchInput = null;
+        });
   }
 
   private void release(int bytes) {
@@ -165,16 +254,33 @@ final class ClientLoop implements SocketTransport.Events {
     }
   }
 
-  /** Ends everything that is pending and the loop; returns when that is done. */
-  void close() {
-    later(() -> closing = true);
+  /**
+   * Ends everything that is pending and the loop; returns when that is done, or after the timeout
+   * if a callback blocks the loop.
+   *
+   * @param drained is awaited first, within the same timeout
+   */
+  void close(CompletableFuture<Void> drained) {
+    Runnable stop =
+        () -> {
+          closing = true;
+          selector.wakeup();
+        };
+    long startNanos = clockNanos();
+    long timeoutNanos = settings.operationTimeoutNanos();
+    watchdog.ensure(
+        () -> clockNanos() - startNanos >= timeoutNanos,
+        stop,
+        step -> {
+          var unusedStage = drained.thenRun(() -> later(step));
+        });
     if (isCurrentThread()) {
       return;
     }
     boolean interrupted = false;
-    while (thread.isAlive()) {
+    while (thread.isAlive() && clockNanos() - startNanos - 2 * FAREWELL_NANOS < timeoutNanos) {
       try {
-        thread.join();
+        TimeUnit.NANOSECONDS.timedJoin(thread, FAREWELL_NANOS);
       } catch (InterruptedException e) {
         interrupted = true;
       }
@@ -184,16 +290,54 @@ final class ClientLoop implements SocketTransport.Events {
     }
   }
 
-  private void run() {
-    try {
-      while (!closing) {
+  private void serve() {
+    Throwable failure = null;
+    while (!closing) {
+      try {
+        Thread.interrupted(); // a callback may have set it, and the selector would not wait
+        if (failure != null) {
+          LockSupport.parkNanos(RECOVERY_PAUSE_NANOS);
+          recover(failure);
+          failure = null;
+        }
         if (nowNanos >= refreshAtNanos) {
           refreshAtNanos = nowNanos + REFRESH_NANOS;
           core.refresh(nowNanos);
           transport.flush();
         }
         turn(refreshAtNanos);
+      } catch (Throwable failed) {
+        failure = failed;
       }
+    }
+    if (failure != null) {
+      recover(failure);
+    }
+  }
+
+  /** Replaces the core and its connections. It can start again after a failure at any point. */
+  private void recover(Throwable failure) {
+    transport.closeAll();
+    nowNanos = clockNanos();
+    transport = transports.get();
+    core = core.successor(transport);
+    watches = watches.successor(nowNanos, core);
+    if (watchInput != null && failure instanceof VirtualMachineError) {
+      watchInput.accept(watches, nowNanos);
+    }
+    watchInput = null;
+    for (Watchdog.Step step : watchdog.unfinished()) {
+      if (step instanceof PendingRequest pending) {
+        pending.completed(
+            pending.request.unanswered("DISCONNECTED: the client reconnects after " + failure));
+      }
+    }
+    ClientLog.warn("the client reconnects after an error on its thread", failure);
+  }
+
+  private void run() {
+    try {
+      serve();
       watches.close(nowNanos);
       core.close(nowNanos);
       transport.flush();
@@ -249,6 +393,14 @@ final class ClientLoop implements SocketTransport.Events {
       if (action == null) {
         return;
       }
+      runAction(action);
+    }
+  }
+
+  private static void runAction(Runnable action) {
+    if (action instanceof PendingRequest request) {
+      request.submit();
+    } else {
       action.run();
     }
   }
@@ -263,6 +415,7 @@ final class ClientLoop implements SocketTransport.Events {
       throw new UncheckedIOException("the client's selector could not be closed", e);
     } finally {
       ended = true;
+      watchdog.stop();
       runLastActions();
     }
   }
@@ -270,7 +423,7 @@ final class ClientLoop implements SocketTransport.Events {
   /** The core is closed, so every request ends at once; whichever thread added it. */
   private synchronized void runLastActions() {
     for (Runnable action = actions.poll(); action != null; action = actions.poll()) {
-      action.run();
+      runAction(action);
     }
   }
 
@@ -290,7 +443,7 @@ final class ClientLoop implements SocketTransport.Events {
 
   @Override
   public void disconnected(long connection, String reason) {
-    ClientLog.LOG.log(Level.DEBUG, "connection {0} was closed: {1}", connection, reason);
+    ClientLog.debug("connection " + connection + " was closed: " + reason);
     core.onDisconnected(nowNanos, connection, reason);
   }
 

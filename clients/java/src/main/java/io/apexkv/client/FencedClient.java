@@ -6,9 +6,11 @@ import io.apexkv.client.core.Era;
 import io.apexkv.client.core.Fence;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 
 /** A client all of whose writes carry a fencing token. */
@@ -43,8 +45,18 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
-  AbstractApexClient unfenced() {
-    return client.unfenced();
+  Releases releases() {
+    return client.releases();
+  }
+
+  @Override
+  <T> void when(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> step) {
+    client.when(future, step);
+  }
+
+  @Override
+  void completeIfOverdue(CompletableFuture<Boolean> future) {
+    client.completeIfOverdue(future);
   }
 
   @Override
@@ -62,9 +74,10 @@ final class FencedClient extends AbstractApexClient {
     if (request.isTransaction()) {
       client.submit(fence.guard(request).within(fenceEra), completion);
     } else if (request.isWrite()) {
+      RepeatableCompletion plain = outcome -> completion.completed(Fence.plain(outcome));
       client.submit(
           fence.guard(request).within(fenceEra),
-          outcome -> completion.completed(Fence.plain(outcome)));
+          completion instanceof RepeatableCompletion ? plain : plain::completed);
     } else {
       client.submit(request, completion);
     }

@@ -3,6 +3,7 @@ package io.apexkv.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
 import io.apexkv.client.history.ChangeFeed;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 
@@ -56,7 +58,7 @@ public final class HistoryKeyspace {
   public boolean create() {
     CompletableFuture<HistoryCalls> made = client.newFuture();
     HistoryCalls.create(
-        client::submit, name, HistoryCalls.USUAL_GRACE_MILLIS, false, completing(made));
+        this::submit, name, HistoryCalls.USUAL_GRACE_MILLIS, false, completing(made));
     try {
       found.compareAndSet(null, client.await(made, true));
       return true;
@@ -238,7 +240,7 @@ public final class HistoryKeyspace {
       return future;
     }
     HistoryCalls.find(
-        client::submit,
+        this::submit,
         name,
         then.after(
             calls -> {
@@ -250,6 +252,18 @@ public final class HistoryKeyspace {
               }
             }));
     return future;
+  }
+
+  /** A call that has thrown can't process its answer again, so it then fails. */
+  private void submit(ClientRequest request, Completion completion) {
+    AtomicBoolean hasThrown = new AtomicBoolean();
+    RepeatableCompletion repeatable =
+        outcome ->
+            completion.completed(
+                hasThrown.getAndSet(true)
+                    ? request.unanswered("DISCONNECTED: the JVM had no memory for the answer")
+                    : outcome);
+    client.submit(request, repeatable);
   }
 
   static <T> HistoryCallback<T> completing(CompletableFuture<T> future) {

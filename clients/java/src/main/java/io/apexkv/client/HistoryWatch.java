@@ -46,7 +46,7 @@ public final class HistoryWatch implements AutoCloseable {
     this.client = client;
     this.feed = feed;
     turns = client.pollTurns();
-    dispatcher = new WatchDispatcher(client.newFuture(), this::close);
+    dispatcher = new WatchDispatcher(client, this::close);
     nextBatch = client.newFuture();
   }
 
@@ -55,7 +55,7 @@ public final class HistoryWatch implements AutoCloseable {
     CompletableFuture<ChangeBatch> first = client.newFuture();
     feed.next(0, HistoryKeyspace.completing(first));
     HistoryWatch watch = new HistoryWatch(client, feed);
-    watch.take(client.await(first, false));
+    watch.take(client.await(first, false), watch.nextBatch);
     return watch;
   }
 
@@ -75,10 +75,16 @@ public final class HistoryWatch implements AutoCloseable {
     if (!awaitBatch(timeout)) {
       return Optional.empty();
     }
-    ChangeBatch batch = client.await(nextBatch, false);
+    CompletableFuture<ChangeBatch> taken = nextBatch;
+    Optional<ChangeBatch> batch = Optional.of(client.await(taken, false));
     nextBatch = client.newFuture();
-    poll();
-    return Optional.of(batch);
+    try {
+      poll();
+    } catch (VirtualMachineError exhausted) {
+      nextBatch = taken;
+      throw exhausted;
+    }
+    return batch;
   }
 
   /**
@@ -87,12 +93,13 @@ public final class HistoryWatch implements AutoCloseable {
    */
   public CompletableFuture<Void> listen(Consumer<? super ChangeBatch> listener) {
     Objects.requireNonNull(listener);
+    Consumer<ChangeBatch> deliver = batch -> dispatcher.deliver(listener, batch);
     return WatchDispatcher.logFailure(
         dispatcher.start(
             client::runListener,
             () -> {
               while (isClosed || nextBatch.isDone()) {
-                next(Duration.ZERO).ifPresent(batch -> dispatcher.deliver(listener, batch));
+                next(Duration.ZERO).ifPresent(deliver);
               }
               return nextBatch;
             }));
@@ -128,25 +135,39 @@ public final class HistoryWatch implements AutoCloseable {
   }
 
   private void poll() {
-    if (!isClosed) {
-      turns.add(
-          millis ->
-              feed.next(
-                  millis,
-                  HistoryCallback.of(endingTurn(this::take), endingTurn(this::retryOrEnd))));
+    if (isClosed) {
+      return;
     }
+    CompletableFuture<ChangeBatch> target = nextBatch;
+    CompletableFuture<Object> answer = client.newFuture();
+    client.when(
+        answer,
+        (result, error) -> {
+          if (result instanceof ChangeBatch batch) {
+            take(batch, target);
+          } else if (result instanceof HistoryFailure failure) {
+            retryOrEnd(failure);
+          } else {
+            client.then(client.after(RETRY_PAUSE), this::poll);
+          }
+          turns.end();
+        });
+    turns.add(
+        millis -> {
+          try {
+            feed.next(millis, HistoryCallback.of(answer::complete, answer::complete));
+          } catch (VirtualMachineError exhausted) {
+            answer.complete(exhausted);
+          }
+        });
   }
 
-  private <T> Consumer<T> endingTurn(Consumer<T> listener) {
-    return listener.andThen(unused -> turns.end());
-  }
-
-  private void take(ChangeBatch batch) {
+  private void take(ChangeBatch batch, CompletableFuture<ChangeBatch> target) {
     turns.isCutOff = false;
     if (batch.changes().isEmpty()) {
       poll();
     } else {
-      nextBatch.complete(batch);
+      target.complete(batch);
     }
   }
 
@@ -160,7 +181,7 @@ public final class HistoryWatch implements AutoCloseable {
       nextBatch.completeExceptionally(new FailedException(lockout));
     } else {
       turns.isCutOff = true;
-      var unusedRetry = client.after(RETRY_PAUSE).thenRun(this::poll);
+      client.then(client.after(RETRY_PAUSE), this::poll);
     }
   }
 

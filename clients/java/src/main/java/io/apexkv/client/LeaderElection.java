@@ -2,7 +2,6 @@ package io.apexkv.client;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,6 +49,12 @@ public final class LeaderElection implements AutoCloseable {
   private volatile @Nullable Lock latest;
   private volatile @Nullable Thread listenerThread;
 
+  // A step that is repeated after an error must not repeat its callback.
+  private volatile boolean isElected;
+  private volatile boolean hasListenerFailed;
+
+  private volatile String loggedError = "";
+
   private LeaderElection(
       AbstractApexClient client, String name, Duration timeToLive, Listener listener) {
     this.client = client;
@@ -62,6 +67,7 @@ public final class LeaderElection implements AutoCloseable {
 
   static LeaderElection join(
       AbstractApexClient client, String name, Duration timeToLive, Listener listener) {
+    LockWait.checkArguments(name, timeToLive);
     LeaderElection election = new LeaderElection(client, name, timeToLive, listener);
     election.campaign();
     return election;
@@ -79,13 +85,14 @@ public final class LeaderElection implements AutoCloseable {
 
   /**
    * Leaves the election. A leader releases its lock after {@link Listener#onRevoked} has returned.
-   * This method waits for the release, unless the listener calls it.
+   * This method waits for the release, unless the listener calls it or the cluster is unavailable.
    */
   @Override
   public void close() {
     closing.complete(null);
     if (!Thread.currentThread().equals(listenerThread)) {
-      client.awaitEnd(closed);
+      boolean mayCallListener = latest != null || isElected;
+      client.awaitEnd(mayCallListener ? closed : client.releases().whileAvailable(closed));
     }
   }
 
@@ -94,65 +101,69 @@ public final class LeaderElection implements AutoCloseable {
       closed.complete(null);
       return;
     }
-    var unusedStage =
-        LockWait.acquire(client, name, timeToLive, closing, () -> {})
-            .whenComplete(
-                (won, error) -> {
-                  if (error == null) {
-                    won.ifPresentOrElse(
-                        lock -> client.runListener(() -> lead(lock)), this::campaign);
-                  } else if (ErrorCause.CLOSED.matches(error.getMessage())) {
-                    closed.complete(null);
-                  } else {
-                    ClientLog.LOG.log(
-                        Level.WARNING,
-                        "election {0}: retrying after {1}",
-                        name,
-                        error.getMessage());
-                    campaignAfterPause();
-                  }
-                });
+    CompletableFuture<Optional<Lock>> result = client.newFuture();
+    client.when(
+        result,
+        (won, error) -> {
+          if (error == null) {
+            loggedError = "";
+            won.ifPresentOrElse(lock -> client.runListener(() -> lead(lock)), this::campaign);
+          } else if (ErrorCause.CLOSED.matches(error.getMessage())) {
+            closed.complete(null);
+          } else {
+            String message = "election " + name + ": retrying after " + error.getMessage();
+            if (!message.equals(loggedError)) {
+              loggedError = message;
+              ClientLog.warn(message, null);
+            }
+            campaignAfterPause();
+          }
+        });
+    LockWait.acquire(client, name, timeToLive, closing, result, () -> {});
   }
 
   private void campaignAfterPause() {
-    var unusedStage =
-        CompletableFuture.anyOf(closing, client.after(RETRY_PAUSE)).thenRun(this::campaign);
+    client.then(CompletableFuture.anyOf(closing, client.after(RETRY_PAUSE)), this::campaign);
   }
 
   private void lead(Lock lock) {
-    latest = lock;
-    if (!isLeader()) {
-      var unusedStage = lock.closeAsync().thenRun(this::campaign);
-      return;
+    if (!isElected) {
+      latest = lock;
+      if (!isLeader()) {
+        stepDown(lock, this::campaign);
+        return;
+      }
+      ClientLog.debug("election " + name + ": elected with token " + lock.token());
+      call(true, () -> listener.onElected(lock));
     }
-    ClientLog.LOG.log(
-        Level.DEBUG, () -> "election " + name + ": elected with token " + lock.token());
-    if (call(() -> listener.onElected(lock))) {
-      var unusedStage =
-          CompletableFuture.anyOf(lock.ended(), closing)
-              .thenRunAsync(() -> stepDown(lock, this::campaign), client::runListener);
-    } else {
+    if (hasListenerFailed) {
       stepDown(lock, this::campaignAfterPause);
+    } else {
+      client.then(
+          CompletableFuture.anyOf(lock.ended(), closing),
+          () -> client.runListener(() -> stepDown(lock, this::campaign)));
     }
   }
 
   private void stepDown(Lock lock, Runnable next) {
     latest = null;
-    ClientLog.LOG.log(Level.DEBUG, "election {0}: no longer the leader", name);
-    call(listener::onRevoked);
-    var unusedStage = lock.closeAsync().thenRun(next);
+    if (isElected) {
+      ClientLog.debug("election " + name + ": no longer the leader");
+      call(false, listener::onRevoked);
+    }
+    client.then(lock.closeAsync(), next);
   }
 
-  /** Runs a callback; false if it has thrown. */
-  private boolean call(Runnable callback) {
+  private void call(boolean elects, Runnable callback) {
     listenerThread = Thread.currentThread();
     try {
+      hasListenerFailed = false;
       callback.run();
-      return true;
-    } catch (RuntimeException | Error failed) {
-      ClientLog.LOG.log(Level.WARNING, "election " + name + ": the listener has failed", failed);
-      return false;
+    } catch (Throwable failed) { // other JVM languages throw checked exceptions too
+      hasListenerFailed = true;
+      ClientLog.warn("election " + name + ": the listener has failed", failed);
     } finally {
+      isElected = elects;
       listenerThread = null;
     }
   }

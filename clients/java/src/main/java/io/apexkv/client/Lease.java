@@ -39,19 +39,21 @@ public final class Lease implements AutoCloseable {
       AbstractApexClient client, String name, Duration timeToLive) {
     Renewals renewals = new Renewals(client, name, timeToLive);
     CompletableFuture<Lease> granted = client.newFuture();
-    var unusedStage =
-        client
-            .transactAsync(new Transaction().grant(name, timeToLive))
-            .whenComplete(
-                (result, error) -> {
-                  if (error == null) {
-                    new Lease(client, name, result.get(0).version(), renewals)
-                        .begin(timeToLive, granted);
-                  } else {
-                    renewals.stop();
-                    granted.completeExceptionally(error);
-                  }
-                });
+    client
+        .releases()
+        .acquire(
+            client,
+            new Transaction().grant(name, timeToLive),
+            id -> new Transaction().inLease(name, id).revoke(name),
+            (result, error) -> {
+              if (error == null) {
+                Lease lease = new Lease(client, name, result.get(0).version(), renewals);
+                client.now(() -> lease.begin(timeToLive, granted));
+              } else {
+                renewals.stop();
+                granted.completeExceptionally(error);
+              }
+            });
     return granted;
   }
 
@@ -62,7 +64,7 @@ public final class Lease implements AutoCloseable {
           new FencedException(
               ErrorCause.LEASE_ENDED.message(
                   "the cluster took longer to answer than the lease lives; try again")));
-    } else if (!granted.complete(this)) {
+    } else if (!AbstractApexClient.deliver(granted, this)) {
       var unusedStage = closeAsync();
     }
   }
@@ -114,6 +116,7 @@ public final class Lease implements AutoCloseable {
 
   /** See {@link #close}. */
   public CompletableFuture<Void> closeAsync() {
+    renewals.stop(); // before any allocation, so that the lease expires if the heap is full
     return renewals.release(transaction().revoke(name));
   }
 }

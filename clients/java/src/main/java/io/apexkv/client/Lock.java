@@ -75,6 +75,7 @@ public final class Lock implements AutoCloseable {
 
   /** See {@link #close}. */
   public CompletableFuture<Void> closeAsync() {
+    renewals.stop(); // before any allocation, so that the lock expires if the heap is full
     CompletableFuture<Void> released = renewals.release(new Transaction().dropTicket(name, token));
     closed.complete(null);
     return released;

@@ -80,22 +80,21 @@ final class LockWait {
     if (!waits) {
       timeIsUp.complete(null);
     }
-    CompletableFuture<Optional<Lock>> result =
-        acquire(client, name, timeToLive, timeIsUp, onQueued);
+    CompletableFuture<Optional<Lock>> result = client.newFuture();
     var unusedStage = result.whenComplete((lock, error) -> timeIsUp.complete(null));
+    acquire(client, name, timeToLive, timeIsUp, result, onQueued);
     return result;
   }
 
   /** A ticket that is lost while it waits is replaced by a new one, at the end of the queue. */
-  static CompletableFuture<Optional<Lock>> acquire(
+  static void acquire(
       AbstractApexClient client,
       String name,
       Duration timeToLive,
       CompletableFuture<Void> timeIsUp,
+      CompletableFuture<Optional<Lock>> result,
       Runnable onQueued) {
-    CompletableFuture<Optional<Lock>> result = client.newFuture();
     new LockWait(client, name, timeToLive, timeIsUp, result, onQueued).takeTicket();
-    return result;
   }
 
   /** One who does not wait takes a ticket only for a free lock: others would be in the way. */
@@ -106,18 +105,20 @@ final class LockWait {
         .otherwise()
         .renewTicket(name, Long.MAX_VALUE); // finds nothing, but fails if it is no lock
     Renewals renewals = new Renewals(client, name, timeToLive);
-    var unusedStage =
-        client
-            .transactAsync(request)
-            .whenComplete(
-                (answer, error) -> {
-                  if (error == null && answer.succeeded()) {
-                    awaitTurn(answer.get(0), renewals);
-                  } else {
-                    renewals.stop();
-                    retryOrEnd(error);
-                  }
-                });
+    client
+        .releases()
+        .acquire(
+            client,
+            request,
+            token -> new Transaction().dropTicket(name, token),
+            (answer, error) -> {
+              if (error == null && answer.succeeded()) {
+                awaitTurn(answer.get(0), renewals);
+              } else {
+                renewals.stop();
+                retryOrEnd(error);
+              }
+            });
   }
 
   /** Gives the ticket up unless the caller gets the lock. */
@@ -127,20 +128,19 @@ final class LockWait {
     era = client.era();
     renewals.begin(new Transaction().renewTicket(name, lock.token()), this::told);
     told(ticket);
-    var unusedTimeout =
-        CompletableFuture.anyOf(turn, lock.lost(), timeIsUp).thenRun(() -> turn.complete(false));
+    client.then(CompletableFuture.anyOf(turn, lock.lost(), timeIsUp), () -> turn.complete(false));
     follow(lock.token());
-    var unusedStage =
-        turn.whenComplete(
-            (holds, error) -> {
-              replaceTimer(client.newFuture());
-              if (error != null
-                  || !holds
-                  || !lock.isHeld()
-                  || !result.complete(Optional.of(lock))) {
-                var unusedRelease = lock.closeAsync().thenRun(() -> retryOrEnd(error));
-              }
-            });
+    client.when(
+        turn,
+        (holds, error) -> {
+          replaceTimer(client.newFuture());
+          if (error != null
+              || !holds
+              || !lock.isHeld()
+              || !AbstractApexClient.deliver(result, Optional.of(lock))) {
+            client.then(lock.closeAsync(), () -> retryOrEnd(error));
+          }
+        });
   }
 
   private void retryOrEnd(@Nullable Throwable error) {
@@ -158,18 +158,19 @@ final class LockWait {
     if (turn.isDone()) {
       return;
     }
-    var unusedStage =
+    client.when(
         client
             .watchAsync(WatchRequest.ticket(name, token))
-            .thenCompose(watch -> follow(token, watch))
-            .whenComplete(
-                (closed, error) -> {
-                  if (error == null || error.getCause() instanceof HistoryGoneException) {
-                    follow(token); // the next watch begins with the present queue
-                  } else {
-                    turn.completeExceptionally(Objects.requireNonNullElse(error.getCause(), error));
-                  }
-                });
+            .thenCompose(watch -> follow(token, watch)),
+        (closed, error) -> {
+          if (error == null
+              || error.getCause() instanceof HistoryGoneException
+              || error.getCause() instanceof VirtualMachineError) {
+            follow(token); // the next watch begins with the present queue
+          } else {
+            turn.completeExceptionally(Objects.requireNonNullElse(error.getCause(), error));
+          }
+        });
   }
 
   private CompletableFuture<Void> follow(long token, Watch watch) {

@@ -5,8 +5,6 @@ import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ErrorCause;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +23,6 @@ final class Renewals {
   private static final Duration LEAST = Duration.ofMillis(100);
 
   private static final Duration MOST = Duration.ofDays(1);
-  private static final Duration RELEASE_PAUSE = Duration.ofSeconds(1);
 
   /** Cancels a timer without filling in a stack trace for each stage, on every unlock. */
   @SuppressWarnings("StaticAssignmentOfThrowable")
@@ -113,34 +110,10 @@ final class Renewals {
     last.cancel();
   }
 
-  /**
-   * Stops, and sends the request that ends the thing. While the cluster does not answer, it is sent
-   * again, once for each second of the time to live.
-   *
-   * @return completes normally when the first sending has ended
-   */
+  /** Stops, and sends the request that ends the thing; see {@link ApexClient#releaseAsync}. */
   CompletableFuture<Void> release(Transaction ending) {
     stop();
-    return release(ending.within(era), (int) (timeToLive.toNanos() / RELEASE_PAUSE.toNanos()))
-        .handle((result, error) -> true)
-        .thenRun(() -> {});
-  }
-
-  private CompletableFuture<?> release(Transaction ending, int retries) {
-    return client
-        .unfenced() // the thing must also end if an outer lock has ended before it
-        .transactAsync(ending)
-        .whenComplete(
-            (@Nullable TransactionResult result, @Nullable Throwable error) -> {
-              boolean isFinal =
-                  error == null
-                      || error instanceof FencedException
-                      || ErrorCause.CLOSED.matches(error.getMessage());
-              if (!isFinal && retries > 0) {
-                var unusedStage =
-                    client.after(RELEASE_PAUSE).thenCompose(over -> release(ending, retries - 1));
-              }
-            });
+    return client.releaseAsync(() -> ending.within(era), timeToLive);
   }
 
   private Attempt attempt() {
@@ -153,8 +126,8 @@ final class Renewals {
   }
 
   private void startTimers(Transaction renewal, Consumer<OperationResult> listener) {
-    var unusedLoss = last.mayHaveEnded().thenRun(() -> loseIf(true));
-    var unusedRenewal = last.nextIsDue().thenRun(() -> renew(renewal, listener));
+    client.then(last.mayHaveEnded(), () -> loseIf(true));
+    client.then(last.nextIsDue(), () -> renew(renewal, listener));
     if (isStopped) {
       last.cancel();
     }
@@ -165,32 +138,29 @@ final class Renewals {
       return;
     }
     Attempt attempt = attempt();
-    var unusedStage =
-        client
-            .transactAsync(renewal)
-            .whenComplete(
-                (@Nullable TransactionResult result, @Nullable Throwable error) -> {
-                  if (result != null && result.get(0).found()) {
-                    last.cancel();
-                    last = attempt;
-                    startTimers(renewal, listener);
-                    listener.accept(result.get(0));
-                  } else {
-                    loseIf(result != null || error instanceof FencedException);
-                    attempt.cancel();
-                    var unusedRetry =
-                        client
-                            .after(timeToLive.dividedBy(20))
-                            .thenRun(() -> renew(renewal, listener));
-                  }
-                });
+    client.when(
+        client.transactAsync(renewal),
+        (@Nullable TransactionResult result, @Nullable Throwable error) -> {
+          if (result != null && result.get(0).found()) {
+            if (attempt.nextIsDue() != last.nextIsDue()) {
+              last.cancel();
+              last = attempt;
+            }
+            startTimers(renewal, listener);
+            listener.accept(result.get(0));
+          } else {
+            loseIf(result != null || error instanceof FencedException);
+            attempt.cancel();
+            client.then(client.after(timeToLive.dividedBy(20)), () -> renew(renewal, listener));
+          }
+        });
   }
 
   private void loseIf(boolean isLost) {
     if (isLost && !isStopped) {
       era.forget(eraEnded);
       if (lost.complete(null)) {
-        ClientLog.LOG.log(Level.WARNING, "the lock or lease {0} was lost", name);
+        ClientLog.warn("the lock or lease " + name + " was lost", null);
       }
     }
   }

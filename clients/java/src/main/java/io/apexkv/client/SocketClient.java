@@ -10,8 +10,12 @@ import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.RevisionRequest;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
@@ -21,6 +25,8 @@ final class SocketClient extends AbstractApexClient {
   private final ClientSettings settings;
   private final ClientLoop loop;
   private final LongPollLimiter turns;
+  private final Releases sharedReleases;
+  private final Watchdog watchdog;
 
   SocketClient(
       ClientSettings settings,
@@ -31,21 +37,28 @@ final class SocketClient extends AbstractApexClient {
         settings,
         new ClientLoop(settings, tls, login, translator),
         new LongPollLimiter(pollMillis(settings)),
+        null,
         ReadFrom.LEADER);
     loop.start();
   }
 
   private SocketClient(
-      ClientSettings settings, ClientLoop loop, LongPollLimiter turns, ReadFrom readFrom) {
+      ClientSettings settings,
+      ClientLoop loop,
+      LongPollLimiter turns,
+      @Nullable Releases releases,
+      ReadFrom readFrom) {
     super(readFrom);
     this.settings = settings;
     this.loop = loop;
     this.turns = turns;
+    sharedReleases = releases == null ? super.releases() : releases;
+    watchdog = loop.watchdog();
   }
 
   @Override
   public ApexClient reading(ReadFrom from) {
-    return new SocketClient(settings, loop, turns, from);
+    return new SocketClient(settings, loop, turns, sharedReleases, from);
   }
 
   @Override
@@ -105,7 +118,62 @@ final class SocketClient extends AbstractApexClient {
 
   @Override
   void defer(Runnable task) {
-    loop.later(task);
+    watchdog.ensure(() -> true, task, loop::later);
+  }
+
+  @Override
+  protected void runListener(Runnable listener) {
+    watchdog.ensure(() -> true, watchdog.inContext(listener), BackgroundTasks::start);
+  }
+
+  @Override
+  protected CompletableFuture<Void> after(Duration delay) {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    long startNanos = System.nanoTime();
+    watchdog.ensure(
+        () -> System.nanoTime() - startNanos >= TimeUnit.NANOSECONDS.convert(delay),
+        () -> over.complete(null),
+        step -> {
+          Future<?> timer = BackgroundTasks.startAfter(delay, watchdog.inContext(step));
+          var unusedStage =
+              over.handle(
+                  (done, cancelled) -> {
+                    step.run();
+                    return timer.cancel(false);
+                  });
+        });
+    return over;
+  }
+
+  @Override
+  <T> void when(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action) {
+    watchdog.ensure(
+        future::isDone,
+        () -> {
+          Throwable error = failureOf(future);
+          action.accept(error == null ? future.join() : null, error);
+        },
+        step -> super.when(future, (result, error) -> step.run()));
+  }
+
+  private static @Nullable Throwable failureOf(CompletableFuture<?> done) {
+    return done.isCompletedExceptionally() ? done.handle((result, error) -> error).join() : null;
+  }
+
+  @Override
+  void completeIfOverdue(CompletableFuture<Boolean> future) {
+    long startNanos = System.nanoTime();
+    watchdog.ensure(
+        () ->
+            System.nanoTime() - startNanos - Watchdog.GRACE_NANOS
+                >= settings.operationTimeoutNanos(),
+        () -> future.complete(false),
+        step -> super.when(future, (result, error) -> step.run()));
+  }
+
+  @Override
+  Releases releases() {
+    return sharedReleases;
   }
 
   @Override
@@ -115,6 +183,6 @@ final class SocketClient extends AbstractApexClient {
 
   @Override
   public void close() {
-    loop.close();
+    loop.close(sharedReleases.drained());
   }
 }

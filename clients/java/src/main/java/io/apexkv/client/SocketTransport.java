@@ -75,6 +75,7 @@ final class SocketTransport implements Transport {
   private final Set<String> unanswered = new HashSet<>();
 
   private final List<SocketConnection> flushing = new ArrayList<>();
+  private boolean isClosed;
 
   SocketTransport(
       Selector selector,
@@ -109,7 +110,7 @@ final class SocketTransport implements Transport {
     dials.put(connection, new Dial(address, address.host()));
     events.later(
         () -> {
-          if (dials.remove(connection) != null) {
+          if (!isClosed && dials.remove(connection) != null) {
             events.disconnected(connection, reason);
           }
         });
@@ -163,7 +164,7 @@ final class SocketTransport implements Transport {
   }
 
   private void resolved(long connection, InetAddress[] hosts) {
-    Dial dial = dials.get(connection);
+    Dial dial = isClosed ? null : dials.get(connection);
     if (dial != null && dial.tried == 0) {
       dial.hosts = hosts;
       dial.first = givenUp.getOrDefault(dial.address, 0);
@@ -218,6 +219,14 @@ final class SocketTransport implements Transport {
     SocketConnection connection = connections.remove(number);
     if (connection != null) {
       connection.close();
+    }
+  }
+
+  /** Closes all sockets. Afterwards this transport reports no events, even from a late look-up. */
+  void closeAll() {
+    isClosed = true;
+    for (SelectionKey key : selector.keys()) {
+      ((SocketConnection) key.attachment()).close();
     }
   }
 

@@ -39,7 +39,8 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
     this.client = client;
     news = client.newFuture();
     inbox = new WatchInbox(request, this::wakeReader);
-    dispatcher = new WatchDispatcher(client.newFuture(), this::close);
+    dispatcher = new WatchDispatcher(client, this::close);
+    client.completeIfOverdue(news);
   }
 
   /** Returns when all groups have taken the watch. */
@@ -53,9 +54,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
       watch.close();
       throw interrupted;
     }
-    if (!watch.inbox.hasBegun()) {
-      watch.throwIfEnded();
-    }
+    watch.requireBegun();
     return watch;
   }
 
@@ -63,17 +62,23 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
   static CompletableFuture<Watch> openAsync(AbstractApexClient client, WatchRequest request) {
     Watch watch = new Watch(client, request);
     CompletableFuture<Watch> opened = client.newFuture();
-    var unusedStage = watch.news.thenRunAsync(() -> watch.completeOpen(opened), client::defer);
+    client.then(watch.news, () -> client.defer(() -> watch.completeOpen(opened)));
     client.withWatches((watches, nowNanos) -> watches.open(nowNanos, watch.inbox));
     return opened;
   }
 
+  private void requireBegun() {
+    if (!inbox.hasBegun()) {
+      throwIfEnded();
+      close();
+      throw new FailedException(ErrorCause.TIMEOUT.message("the watch could not begin in time"));
+    }
+  }
+
   private void completeOpen(CompletableFuture<Watch> opened) {
     try {
-      if (!inbox.hasBegun()) {
-        throwIfEnded();
-      }
-      if (!opened.complete(this)) {
+      requireBegun();
+      if (!AbstractApexClient.deliver(opened, this)) {
         close();
       }
     } catch (ApexException failed) {
@@ -222,7 +227,11 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
     letGo();
     WatchEvent event = inbox.poll();
     if (inbox.isTimeForCredit()) {
-      client.withWatches((watches, nowNanos) -> watches.taken(nowNanos, inbox));
+      try {
+        client.withWatches((watches, nowNanos) -> watches.taken(nowNanos, inbox));
+      } catch (VirtualMachineError ignored) {
+        // The event must reach the reader. The next lag check renews the credit.
+      }
     }
     return event;
   }

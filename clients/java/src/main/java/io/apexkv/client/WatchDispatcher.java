@@ -1,7 +1,7 @@
 package io.apexkv.client;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
-import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -11,12 +11,15 @@ import java.util.function.Supplier;
 
 /** Calls a watch's listener whenever there are events, and holds no thread in between. */
 final class WatchDispatcher {
+  private final AbstractApexClient client;
   private final CompletableFuture<Void> ended;
   private final Runnable closeWatch;
   private final AtomicBoolean isStarted = new AtomicBoolean();
+  private volatile @Nullable Throwable listenerFailure;
 
-  WatchDispatcher(CompletableFuture<Void> ended, Runnable closeWatch) {
-    this.ended = ended;
+  WatchDispatcher(AbstractApexClient client, Runnable closeWatch) {
+    this.client = client;
+    ended = client.newFuture();
     this.closeWatch = closeWatch;
   }
 
@@ -36,16 +39,20 @@ final class WatchDispatcher {
   <T> void deliver(Consumer<? super T> listener, T event) {
     try {
       listener.accept(event);
-    } catch (FailedException failed) {
+    } catch (Throwable failed) {
+      listenerFailure = failed;
       throw new CompletionException(failed);
     }
   }
 
+  /** An {@link Error} outside the listener repeats this step; see {@link Watchdog}. */
   private void dispatch(Executor executor, Supplier<CompletableFuture<?>> drain) {
     try {
-      var unusedStage =
-          drain.get().whenCompleteAsync((more, error) -> dispatch(executor, drain), executor);
-    } catch (RuntimeException | Error failed) {
+      if (listenerFailure != null) {
+        throw new CompletionException(listenerFailure);
+      }
+      client.when(drain.get(), (more, error) -> executor.execute(() -> dispatch(executor, drain)));
+    } catch (RuntimeException failed) {
       closeWatch.run();
       if (failed instanceof FailedException && ErrorCause.CLOSED.matches(failed.getMessage())) {
         ended.complete(null);
@@ -61,7 +68,7 @@ final class WatchDispatcher {
         listening.whenComplete(
             (closed, error) -> {
               if (error != null) {
-                ClientLog.LOG.log(Level.WARNING, "a watch listener has stopped", error);
+                ClientLog.warn("a watch listener has stopped", error);
               }
             });
     return listening.copy();

@@ -72,6 +72,17 @@ public final class ClientCore {
     rollCall.expect(new ToldIdentity(clusterHigh, clusterLow, 0, false));
   }
 
+  /**
+   * A new core of the same cluster and era, to replace this one after an input has thrown. The
+   * driver must end this core's requests.
+   */
+  public ClientCore successor(Transport transport) {
+    ClientCore next = new ClientCore(settings, transport);
+    next.rollCall.inherit(rollCall);
+    links.trusted().forEach(link -> next.links.to(link.address, true));
+    return next;
+  }
+
   /** Submits a request with the usual timeout; the completion is told its outcome exactly once. */
   public void submit(long nowNanos, ClientRequest request, Completion completion) {
     submit(nowNanos, request, settings.operationTimeoutNanos(), completion);
@@ -330,7 +341,20 @@ public final class ClientCore {
     }
   }
 
+  /**
+   * Sends a write without effect under the number of an unanswered call. If the call was applied,
+   * the session answers with its cached result. Otherwise the call can't be applied any more.
+   */
+  private void resolveLater(Call call, Session session) {
+    Call probe = calls.begin(call.request.probe(), call.request::completeLate, Call.NO_DEADLINE);
+    session.transfer(call, probe);
+    calls.pause(probe, nowNanos, call.trouble);
+  }
+
   private void expire(Call call) {
+    if (call.request.lateListener != null && call.session != null && call.mayBeApplied()) {
+      resolveLater(call, call.session);
+    }
     String trouble = call.trouble.isEmpty() ? lastTrouble : call.trouble;
     giveUp(
         call,

@@ -11,6 +11,7 @@ import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One request, encoded where it is made (on the caller's thread) and submitted once.
@@ -60,6 +61,8 @@ public final class ClientRequest {
 
   /** Of a request that carries a token or a lease's id. */
   @Nullable Era era;
+
+  @Nullable Consumer<TransactionResult> lateListener;
 
   private ClientRequest(int code, @Nullable String address, ByteBuffer frame, int keyLength) {
     this(code, address, frame, keyLength, ReadFrom.LEADER);
@@ -491,6 +494,38 @@ public final class ClientRequest {
   public ClientRequest within(Era last) {
     era = isOutdated() ? era : last;
     return this;
+  }
+
+  /**
+   * If this transaction times out as UNKNOWN, the client keeps asking its session for the result.
+   * The listener runs if the transaction turns out to have succeeded. It must not wait.
+   */
+  public void onLateSuccess(Consumer<TransactionResult> listener) {
+    lateListener = listener;
+  }
+
+  /** For those who write histories: sees a result just before {@link #onLateSuccess} does. */
+  public void observeLateSuccess(Consumer<TransactionResult> observer) {
+    lateListener = lateListener == null ? null : observer.andThen(lateListener);
+  }
+
+  /** For drivers: reports an outcome that has come after UNKNOWN. */
+  public void completeLate(Outcome outcome) {
+    if (lateListener != null && outcome instanceof TransactionResult result && result.succeeded()) {
+      lateListener.accept(result);
+    }
+  }
+
+  /** For drivers: the outcome if this request may have been sent, and gets no answer. */
+  public Outcome unanswered(String message) {
+    return isWrite() ? new Outcome.Unknown(message) : new Outcome.Failed(message);
+  }
+
+  /** A write to this request's group that never succeeds, and so changes nothing. */
+  ClientRequest probe() {
+    byte[] key = new byte[keyLength];
+    frame.get(PARTS + 4, key);
+    return transact(new Transaction().ifAbsent(key).ifPresent(key).delete(key));
   }
 
   boolean isOutdated() {

@@ -81,6 +81,11 @@ final class ClusterVerifier {
     return era;
   }
 
+  synchronized void inherit(ClusterVerifier predecessor) {
+    known = predecessor.known;
+    era = predecessor.era();
+  }
+
   void expect(ToldIdentity cluster) {
     known = cluster;
   }

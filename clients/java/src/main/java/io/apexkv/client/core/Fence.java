@@ -13,7 +13,9 @@ public record Fence(String lock, long token) {
       throw new IllegalArgumentException("only a request on keys can carry a token");
     }
     meaning.era = write.era;
-    return ClientRequest.transact(meaning.fenced(lock, token));
+    ClientRequest guarded = ClientRequest.transact(meaning.fenced(lock, token));
+    guarded.lateListener = write.lateListener;
+    return guarded;
   }
 
   /** What a PUT, DEL or CAS would have been told, if its {@link #guard} ended with this. */

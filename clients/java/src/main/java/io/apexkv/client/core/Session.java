@@ -104,6 +104,17 @@ final class Session {
     return queued.pollViable(limit, nowNanos + 2 * latencyNanos);
   }
 
+  /** Passes a call's unsettled number to another call. */
+  void transfer(Call source, Call target) {
+    target.session = this;
+    target.group = source.group;
+    target.number = source.number;
+    target.firstSentNanos = source.firstSentNanos;
+    target.doubt = true;
+    calls[place(source.number)] = target;
+    source.session = null;
+  }
+
   /** A call has its outcome. */
   void settle(Call call) {
     calls[place(call.number)] = null;

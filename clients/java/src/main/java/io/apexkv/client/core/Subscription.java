@@ -13,7 +13,7 @@ final class Subscription extends WatchCore.Sleeper {
   final WatchInbox inbox;
   final List<WatchStream> streams = new ArrayList<>();
 
-  /** Until then all its streams must have begun. */
+  /** Until then all its streams must have begun. A resumed watch has no deadline. */
   final long deadlineNanos;
 
   /** What went wrong last, for the message if the watch does not begin in time. */
@@ -30,7 +30,10 @@ final class Subscription extends WatchCore.Sleeper {
   Subscription(WatchCore watches, WatchInbox inbox) {
     super(watches);
     this.inbox = inbox;
-    deadlineNanos = watches.nowNanos() + watches.settings.operationTimeoutNanos();
+    deadlineNanos =
+        inbox.hasBegun()
+            ? Call.NO_DEADLINE
+            : watches.nowNanos() + watches.settings.operationTimeoutNanos();
   }
 
   /** It begins, has heard of the cluster, or its time is over. */
@@ -118,9 +121,12 @@ final class Subscription extends WatchCore.Sleeper {
   /** Ends the watch, unless it has ended. */
   void end(End why) {
     if (!isEnded()) {
-      retire();
-      streams.forEach(WatchStream::end);
-      inbox.finish(why);
+      try {
+        retire();
+        streams.forEach(WatchStream::end);
+      } finally {
+        inbox.finish(why);
+      }
     }
   }
 }

@@ -84,9 +84,22 @@ public final class WatchCore {
     core.links.listen(new LinkNews());
   }
 
+  /** Resumes all watches on a {@link ClientCore#successor}, each behind its last received event. */
+  public WatchCore successor(long nowNanos, ClientCore nextCore) {
+    WatchCore next = new WatchCore(settings, nextCore);
+    for (Subscription subscription : all(Subscription.class)) {
+      subscription.inbox.prepareResume();
+      next.open(nowNanos, subscription.inbox);
+    }
+    return next;
+  }
+
   /** Begins the watch of a new inbox. Within the time of one request, it has begun or ended. */
   public void open(long nowNanos, WatchInbox inbox) {
     advance(nowNanos);
+    if (inbox.subscription != null && inbox.subscription.watches == this) {
+      return; // the driver repeats this input after an error
+    }
     Subscription subscription = new Subscription(this, inbox);
     inbox.subscription = subscription;
     subscription.wakeAt(nowNanos());

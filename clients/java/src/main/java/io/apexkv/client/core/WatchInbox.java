@@ -2,8 +2,9 @@ package io.apexkv.client.core;
 
 import io.apexkv.client.core.WatchPosition.Place;
 import io.apexkv.kernel.base.Nullable;
-import java.util.ArrayDeque;
+import java.util.LinkedList;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -50,13 +51,16 @@ public final class WatchInbox {
 
   private record Waiting(WatchEvent event, Place behind, int bytes) {}
 
-  final WatchRequest request;
+  WatchRequest request;
 
   /** The core's own; only its thread uses this field. */
   @Nullable Subscription subscription;
 
   private final Runnable onNews;
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+  @SuppressWarnings("JdkObsolete") // an ArrayDeque loses its elements if it runs out of heap
+  private final Queue<Waiting> waiting = new LinkedList<>();
+
   private final SortedMap<Long, Lane> lanes = new TreeMap<>();
   private long freedBytes;
   private long addedEvents;
@@ -90,11 +94,12 @@ public final class WatchInbox {
 
   /** Takes the next event; null if none waits. Then ask {@link #isTimeForCredit}. */
   public synchronized @Nullable WatchEvent poll() {
-    Waiting next = waiting.poll();
+    Waiting next = waiting.peek();
     if (next == null) {
       return null;
     }
     Lane lane = lane(next.event.group());
+    waiting.remove();
     lane.taken = next.behind;
     lane.waitingBytes -= next.bytes;
     freedBytes += next.bytes;
@@ -153,12 +158,12 @@ public final class WatchInbox {
 
   synchronized void add(WatchEvent event, Place behind, int bytes) {
     Lane lane = lane(event.group());
+    waiting.add(new Waiting(event, behind, bytes));
     if (lane.waitingBytes == 0) {
       lane.taken = lane.received;
     }
     lane.received = behind;
     lane.waitingBytes += bytes;
-    waiting.add(new Waiting(event, behind, bytes));
     addedEvents++;
     if (hasBegun) {
       onNews.run();
@@ -185,8 +190,22 @@ public final class WatchInbox {
 
   synchronized void begin(int clusterDigest) {
     cluster = clusterDigest;
-    hasBegun = true;
-    onNews.run();
+    if (!hasBegun) {
+      hasBegun = true;
+      onNews.run();
+    }
+  }
+
+  /** Changes the request, so that another core continues behind the received events. */
+  synchronized void prepareResume() {
+    if (hasBegun) {
+      SortedMap<Long, Place> places = new TreeMap<>();
+      lanes.forEach((group, lane) -> places.put(group, lane.received));
+      request = request.after(new WatchPosition(places, cluster));
+    } else {
+      waiting.clear();
+      lanes.clear();
+    }
   }
 
   synchronized void finish(End why) {

@@ -54,12 +54,26 @@ public final class ChangeFeed {
             .option(RevisionClause.BEGUN, hasBegun)
             .option(RevisionClause.DETAILS, withPrevious)
             .option(RevisionClause.HAS_PREVIOUS, previous != null);
-    calls.send(clause, then.after(page -> then.succeeded(take(page))));
+    calls.send(clause, then.after(page -> then.succeeded(takeOrRewind(page))));
   }
 
   /** The approximate size of the partially received revision. */
   long bufferedBytes() {
     return bufferedBytes;
+  }
+
+  /** If the heap is full, the next request starts again at the first undelivered revision. */
+  private ChangeBatch takeOrRewind(HistoryReply page) {
+    long undelivered = revision;
+    try {
+      return take(page);
+    } catch (VirtualMachineError exhausted) {
+      buffered.clear();
+      previous = null;
+      revision = undelivered;
+      position = 0;
+      throw exhausted;
+    }
   }
 
   private ChangeBatch take(HistoryReply page) {
