@@ -23,26 +23,28 @@
     <dependency>
       <groupId>io.apexkv</groupId>
       <artifactId>apexkv-admin</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>bcpkix-jdk18on</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Derives the TLS certificate from the cluster key. -->
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <profiles>
     <!-- -Dlibrary: one modular jar with the server, which exports only io.apexkv.embedded. The kernel is relocated,
-         because apexkv-junit brings its own copy, and the module path refuses a package in two jars. -->
+         because apexkv-junit brings its own copy, and the module path refuses a package in two jars.
+         Bouncy Castle's bcrypt is relocated too, so that the application may have any version. -->
     <profile>
       <id>library</id>
       <activation>
@@ -62,21 +64,34 @@
             <artifactId>maven-shade-plugin</artifactId>
             <configuration>
               <createSourcesJar>false</createSourcesJar>
+              <minimizeJar>true</minimizeJar>
               <artifactSet combine.self="override">
-                <includes>io.apexkv:*</includes>
+                <includes>io.apexkv:*,org.bouncycastle:bcprov-jdk18on</includes>
                 <excludes>io.apexkv:apexkv-client</excludes>
               </artifactSet>
               <filters>
                 <filter>
-                  <artifact>*:*</artifact>
+                  <artifact>org.bouncycastle:*</artifact>
+                  <excludeDefaults>false</excludeDefaults>
+                  <includes>org/bouncycastle/LICENSE.class</includes>
+                  <excludes>META-INF/**,**/*.properties</excludes>
+                </filter>
+                <filter>
+                  <artifact>io.apexkv:*</artifact>
+                  <includes>**</includes>
                   <excludes>
                     <exclude>io/apexkv/kernel/base/**</exclude>
                     <exclude>io/apexkv/kernel/wire/**</exclude>
+                    <exclude>io/apexkv/admin/tls/Certificates*</exclude>
                     <exclude>META-INF/**</exclude>
                   </excludes>
                 </filter>
               </filters>
               <relocations>
+                <relocation>
+                  <pattern>org.bouncycastle</pattern>
+                  <shadedPattern>io.apexkv.embedded.bouncycastle</shadedPattern>
+                </relocation>
                 <relocation>
                   <pattern>io.apexkv.kernel</pattern>
                   <shadedPattern>io.apexkv.embedded.kernel</shadedPattern>
@@ -110,8 +125,6 @@
                     requires jdk.management;
                     requires jdk.net;
                     requires jdk.unsupported;
-                    requires org.bouncycastle.pkix;
-                    requires org.bouncycastle.provider;
                     requires org.slf4j;
                     exports io.apexkv.embedded;
                   }

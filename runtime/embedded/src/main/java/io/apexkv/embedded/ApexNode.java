@@ -5,15 +5,14 @@ import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.WithheldServers;
-import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.admin.health.NodeReadiness;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
@@ -21,7 +20,6 @@ import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.MapRules;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.server.loop.Ending;
-import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 
 /**
  * A durable ApexKV server in this JVM, with a client of its cluster. Thread-safe.
@@ -52,34 +51,39 @@ public final class ApexNode implements AutoCloseable {
   private final NodeSettings settings;
   private final String address;
   private final ApexClient client;
+  private final Supplier<ApexClientBuilder> clients;
   final NodeReadiness readiness;
 
   /** The threads that reload certificates. They stop on an interrupt. */
   private final List<Thread> background;
 
   /** Completes before {@link #terminated}, whose callbacks may call {@link #close}. */
-  private final CompletableFuture<Ending> released = new CompletableFuture<>();
+  private final CompletableFuture<Ending> released;
 
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
-  /** Null once it has stopped, so that this handle does not retain its buffers. */
-  private volatile @Nullable Node server;
+  private final NodeRunner server;
 
   private volatile boolean isLeaving;
 
   ApexNode(
-      NodeLauncher launcher,
-      Node server,
+      NodeSettings settings,
+      NodeRunner server,
       String address,
       ApexClient client,
+      Supplier<ApexClientBuilder> clients,
       List<Thread> background) {
     this.server = server;
     this.address = address;
     this.client = client;
-    settings = launcher.settings();
+    this.clients = clients;
+    this.settings = settings;
+    released = server.released;
     readiness = new NodeReadiness(settings);
     this.background = background;
-    Thread.ofPlatform().daemon().name("apexkv-node").start(() -> run(launcher, server));
+    var unusedStage =
+        released.thenAcceptAsync(
+            this::terminate, Thread.ofPlatform().daemon().name("apexkv-terminated")::start);
   }
 
   /**
@@ -100,6 +104,11 @@ public final class ApexNode implements AutoCloseable {
   /** The shared client, which {@link #close} closes. It fails over to the other members. */
   public ApexClient client() {
     return client;
+  }
+
+  /** Configures another client, with this node's members and TLS. The caller closes it. */
+  public ApexClientBuilder clientBuilder() {
+    return clients.get();
   }
 
   /** This node's "host:port", for other clients and for {@code apex status --servers}. */
@@ -259,23 +268,12 @@ public final class ApexNode implements AutoCloseable {
   public void close() {
     client.close();
     stopBackground();
-    Node running = server;
-    if (running != null) {
-      running.stop();
-    }
+    server.stop();
     released.join();
   }
 
-  private void run(NodeLauncher launcher, Node node) {
-    Ending ending;
-    try {
-      ending = launcher.run(node);
-    } catch (RuntimeException | Error failed) {
-      ending = new Ending.Broken(failed);
-    }
+  private void terminate(Ending ending) {
     stopBackground();
-    server = null;
-    released.complete(ending);
     switch (ending) {
       case Ending.Stopped _ -> terminated.complete(null);
       case Ending.Halted halted when isLeaving && isRemoval(halted) -> terminated.complete(null);

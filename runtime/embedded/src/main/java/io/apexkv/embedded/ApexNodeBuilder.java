@@ -4,6 +4,7 @@ import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ public final class ApexNodeBuilder {
   @Nullable Duration electionTimeout;
   Duration startTimeout = Duration.ofMinutes(2);
   Compatibility compatibility = Compatibility.DEFAULT;
+  int partitions = 1;
   boolean crossPartitionTransactions;
   Consumer<ApexClientBuilder> clientSettings = _ -> {};
 
@@ -123,8 +125,20 @@ public final class ApexNodeBuilder {
   }
 
   /**
-   * Lets transactions span partitions, which matters for a directory that {@code apex restore} or
-   * {@code apex format} created with several. The setting is cluster-wide and permanent. {@link
+   * The number of partitions of a new cluster, 1 to 1,024. All members need the same number. An
+   * existing cluster keeps its partitions. Default: 1.
+   */
+  public ApexNodeBuilder partitions(int count) {
+    if (count < 1 || count > Config.MAX_GROUPS) {
+      throw new IllegalArgumentException(
+          "partitions must be 1 to " + Config.MAX_GROUPS + ", but is " + count);
+    }
+    partitions = count;
+    return this;
+  }
+
+  /**
+   * Lets transactions span {@link #partitions}. The setting is cluster-wide and permanent. {@link
    * #start} waits for it, so upgrade all members to level 3 first. Default: unchanged.
    */
   public ApexNodeBuilder crossPartitionTransactions() {
@@ -162,7 +176,25 @@ public final class ApexNodeBuilder {
       throw new IllegalArgumentException(
           "crossPartitionTransactions needs level 3; raise holdLevel");
     }
-    return new NodeStartup(this).start();
+    requireSlf4j2();
+    try {
+      return new NodeStartup(this).start();
+    } catch (LinkageError conflict) {
+      throw new ApexNodeException(
+          "can't start, because a library is missing or has another version: " + conflict,
+          conflict);
+    }
+  }
+
+  private static void requireSlf4j2() {
+    try {
+      Class.forName("org.slf4j.spi.LoggingEventAware");
+    } catch (ClassNotFoundException missing) {
+      throw new ApexNodeException(
+          "an embedded node needs SLF4J 2.0 or later, but the application has an older version or"
+              + " none. Upgrade org.slf4j:slf4j-api and its logging provider.",
+          missing);
+    }
   }
 
   private static String checked(String hostAndPort) {

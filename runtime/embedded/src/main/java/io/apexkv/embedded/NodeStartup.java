@@ -23,6 +23,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.ChecksummedTextFile;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.MetadataFiles;
@@ -43,15 +44,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One start of an embedded node: bootstraps its directory, opens it, and waits until it is ready.
  */
 final class NodeStartup implements NodeLauncher.EntryPoint {
-  private static final Logger LOG = LoggerFactory.getLogger(ApexNode.class);
+  private static final Logger LOG = NodeLogger.of(ApexNode.class);
   private static final String LOOPBACK = "127.0.0.1";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final Duration MAP_POLL_INTERVAL = Duration.ofMillis(100);
@@ -74,6 +74,8 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
               "bind",
               "--peers",
               "members",
+              "--groups",
+              "partitions",
               "--memory",
               "memoryBytes"));
 
@@ -89,6 +91,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   }
 
   ApexNode start() {
+    NodeLogger.embed();
     try {
       address = options.address == null ? loopbackAddress() : options.address;
       return launch();
@@ -105,7 +108,8 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   private ApexNode launch() throws StartRefused, IOException, InterruptedException {
     boolean isNew = Bootstrap.isNeeded(options.directory);
     if (isNew) {
-      var first = new NodeLauncher.FirstStart(1, "", options.members.isEmpty(), null, "");
+      var first =
+          new NodeLauncher.FirstStart(options.partitions, "", options.members.isEmpty(), null, "");
       NodeLauncher.bootstrap(this, first, reason -> waitForMembers(NAMES.rewrite(reason)));
     }
     NodeLauncher launcher = NodeLauncher.prepare(options.directory, this);
@@ -122,7 +126,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
         enableTransactions(settings);
       }
       return node;
-    } catch (RuntimeException | InterruptedException failed) {
+    } catch (RuntimeException | Error | InterruptedException failed) {
       node.close();
       throw failed;
     }
@@ -197,33 +201,32 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
 
   private ApexNode open(NodeLauncher launcher) throws StartRefused {
     NodeSettings settings = launcher.settings();
-    ApexClientBuilder client =
-        NodeDialer.of(settings.tls()).client(String.join(",", seeds())).timeout(CLIENT_TIMEOUT);
-    AtomicReference<AddressTranslator> routes = new AtomicReference<>(_ -> Optional.empty());
+    NodeRunner server = new NodeRunner(launcher);
     // The listed members stay reachable, for failover after this node has halted.
     List<String> others = seeds().stream().filter(seed -> !seed.equals(address)).toList();
-    client.addressTranslator(
-        at ->
-            others.contains(at)
-                ? Optional.of(at)
-                : Objects.requireNonNull(routes.get()).translate(at));
+    String seeds = String.join(",", seeds());
+    AddressTranslator translator = at -> others.contains(at) ? Optional.of(at) : server.route(at);
+    Supplier<ApexClientBuilder> clients =
+        () ->
+            NodeDialer.of(settings.tls())
+                .client(seeds)
+                .timeout(CLIENT_TIMEOUT)
+                .addressTranslator(translator);
+    ApexClientBuilder client = clients.get();
     options.clientSettings.accept(client);
-    int applicationFiles = Math.clamp(Node.mostFiles() / 2, 0, Integer.MAX_VALUE);
     ApexClient built = client.build();
-    Node server;
     try {
-      server = Node.openEmbedded(settings, applicationFiles);
-    } catch (StartRefused | RuntimeException failed) {
+      server.start();
+    } catch (StartRefused | RuntimeException | Error failed) {
       built.close();
       throw failed;
     }
-    routes.set(launcher.routes(server));
     List<Thread> background = new ArrayList<>();
 
     if (options.certificates != null) {
       options.certificates.watch(settings.tls()).ifPresent(background::add);
     }
-    return new ApexNode(launcher, server, address, built, background);
+    return new ApexNode(settings, server, address, built, clients, background);
   }
 
   private void waitForMembers(String reason) {

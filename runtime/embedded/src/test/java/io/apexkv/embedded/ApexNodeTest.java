@@ -134,6 +134,7 @@ class ApexNodeTest {
     assertThrows(IllegalArgumentException.class, () -> builder.electionTimeout(Duration.ZERO));
     assertThrows(
         IllegalArgumentException.class, ApexNode.builder(directory).address("127.0.0.1:1")::start);
+    assertThrows(IllegalArgumentException.class, () -> builder.partitions(0));
     assertRefused("needs at least", ApexNode.builder(directory).memoryBytes(1));
     assertRefused("can't be read", ApexNode.builder(directory).tls(directory.resolve("missing")));
     Files.writeString(directory.resolve("notes.txt"), "");

@@ -22,6 +22,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.ChecksummedTextFile;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.node.MetadataFiles;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -36,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Updates the cluster map when this server's advertised address changes. It acts as a client,
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AddressAnnouncer {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.OwnAddress");
+  private static final Logger LOG = NodeLogger.of("io.apexkv.cli.OwnAddress");
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);

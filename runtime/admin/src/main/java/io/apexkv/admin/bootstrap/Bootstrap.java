@@ -10,6 +10,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.access.PeerPortRisk;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.node.FoundingFile;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.Node;
@@ -22,12 +23,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Takes the {@linkplain BootstrapStep steps} until a node's empty directory is formatted. */
 public final class Bootstrap {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.bootstrap.Bootstrap");
+  private static final Logger LOG = NodeLogger.of("io.apexkv.cli.bootstrap.Bootstrap");
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   /** How long a founder that refuses still answers, so that the others see the reason too. */

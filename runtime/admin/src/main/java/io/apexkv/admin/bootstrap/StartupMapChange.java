@@ -9,6 +9,7 @@ import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes an option of a starting node into the cluster map. It acts as a client of its own node,
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartupMapChange {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StartupMapChange.class);
+  private static final Logger LOG = NodeLogger.of(StartupMapChange.class);
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);

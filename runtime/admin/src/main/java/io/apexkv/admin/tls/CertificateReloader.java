@@ -2,6 +2,7 @@ package io.apexkv.admin.tls;
 
 import io.apexkv.client.credentials.Reloading;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.tls.NodeCertificate;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsIdentity;
@@ -11,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reloads a node's PEM files when they change. It compares contents, because many tools swap
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CertificateReloader {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.tls.CertificateWatch");
+  private static final Logger LOG = NodeLogger.of("io.apexkv.cli.tls.CertificateWatch");
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration WARNING_TIME = Duration.ofDays(14);
   private static final Duration WARNING_INTERVAL = Duration.ofHours(6);
@@ -48,7 +48,11 @@ public final class CertificateReloader {
         .start(
             () -> {
               while (!Thread.currentThread().isInterrupted()) {
-                poll(Instant.now());
+                try {
+                  poll(Instant.now());
+                } catch (OutOfMemoryError ignored) {
+                  // An application that embeds the node has filled the heap. Poll again.
+                }
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
               }
             });

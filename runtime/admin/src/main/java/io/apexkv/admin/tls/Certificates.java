@@ -1,19 +1,15 @@
 package io.apexkv.admin.tls;
 
 import io.apexkv.client.credentials.PemFile;
-import io.apexkv.server.tls.PeerTlsIdentity;
 import io.apexkv.server.tls.TlsIdentity;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.spec.ECGenParameterSpec;
-import java.security.spec.EdECPrivateKeySpec;
-import java.security.spec.NamedParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -32,8 +28,6 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
-import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
-import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
@@ -44,9 +38,6 @@ public final class Certificates {
 
   /** How far certificates are backdated, to tolerate clock skew. */
   private static final Duration SKEW = Duration.ofDays(1);
-
-  /** RFC 5280, 4.1.2.5. */
-  private static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
 
   private static final int SERIAL_BITS = 127;
 
@@ -104,29 +95,6 @@ public final class Certificates {
   public static TlsIdentity ofClient(TlsIdentity ca, String name, Instant notAfter) {
     return issued(
         ca, name, notAfter, certificate -> use(certificate, KeyPurposeId.id_kp_clientAuth));
-  }
-
-  /** Derives an identity from the cluster key, deterministically on every server. */
-  public static TlsIdentity ofClusterKey(byte[] secret) {
-    try {
-      PrivateKey key =
-          KeyFactory.getInstance("Ed25519")
-              .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, secret));
-      SubjectPublicKeyInfo info =
-          SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(
-              new Ed25519PrivateKeyParameters(secret).generatePublicKey());
-      X500Name name = name(PeerTlsIdentity.NAME);
-      return signed(
-          key,
-          key,
-          new X509v3CertificateBuilder(
-              name, BigInteger.ONE, Date.from(Instant.EPOCH), Date.from(NEVER), name, info),
-          certificate ->
-              certificate.addExtension(
-                  Extension.subjectAlternativeName, false, names(List.of(PeerTlsIdentity.NAME))));
-    } catch (GeneralSecurityException | IOException impossible) {
-      throw new IllegalStateException("every Java has Ed25519", impossible);
-    }
   }
 
   private static TlsIdentity issued(

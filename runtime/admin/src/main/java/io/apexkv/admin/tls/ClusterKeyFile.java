@@ -39,7 +39,7 @@ public final class ClusterKeyFile {
   public static PeerTlsIdentity identity(ClusterKeys keys) {
     try {
       return new PeerTlsIdentity(
-          keys.derive("apexkv tls").stream().map(Certificates::ofClusterKey).toList());
+          keys.derive("apexkv tls").stream().map(ClusterKeyCertificate::of).toList());
     } catch (IllegalArgumentException zeros) {
       throw new UserMistake(
           "TLS between servers needs a --cluster-key, and no line of it may be zeros.",

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.apexkv.server.log.RepetitionLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -76,10 +77,11 @@ class RepetitionsTest {
     for (int host = 0; host < 1_000; host++) {
       log.atInfo().addKeyValue("remote", "10.0." + host + ":1").log("closed a connection");
     }
-    assertEquals(Repetitions.LINES_A_MINUTE, written.list.size());
+    assertEquals(RepetitionLimiter.LINES_A_MINUTE, written.list.size());
     seconds = 60;
     log.atInfo().addKeyValue("remote", "10.1.1.1:1").log("closed a connection");
-    assertEquals(1_000 - Repetitions.LINES_A_MINUTE, leftOut(Repetitions.LINES_A_MINUTE));
+    assertEquals(
+        1_000 - RepetitionLimiter.LINES_A_MINUTE, leftOut(RepetitionLimiter.LINES_A_MINUTE));
   }
 
   @Test
@@ -89,7 +91,7 @@ class RepetitionsTest {
     }
     log.atWarn().addKeyValue("group", 1).log("DAMAGE_FOUND");
     log.atInfo().addKeyValue("group", 1).log("LEADER");
-    assertEquals(Repetitions.LINES_A_MINUTE + 2, written.list.size());
+    assertEquals(RepetitionLimiter.LINES_A_MINUTE + 2, written.list.size());
   }
 
   @Test
@@ -97,7 +99,7 @@ class RepetitionsTest {
     for (int reason = 0; reason < 1_000; reason++) {
       log.atWarn().addKeyValue("peer", 1).log("reason " + reason);
     }
-    assertTrue(written.list.size() < 3 * Repetitions.LINES_A_MINUTE);
+    assertTrue(written.list.size() < 3 * RepetitionLimiter.LINES_A_MINUTE);
   }
 
   @Test
@@ -125,7 +127,7 @@ class RepetitionsTest {
 
   private long leftOut(int line) {
     for (KeyValuePair pair : written.list.get(line).getKeyValuePairs()) {
-      if (pair.key.equals(Repetitions.LEFT_OUT)) {
+      if (pair.key.equals(RepetitionLimiter.LEFT_OUT)) {
         return (long) pair.value;
       }
     }

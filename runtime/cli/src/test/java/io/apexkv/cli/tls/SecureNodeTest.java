@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
-import io.apexkv.admin.tls.Certificates;
+import io.apexkv.admin.tls.ClusterKeyCertificate;
 import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.core.Address;
 import io.apexkv.http.HttpFront;
@@ -165,7 +165,7 @@ class SecureNodeTest {
             foreign.identity("client"),
             keys.identity("node"),
             keys.clientUntil(Instant.now().minusSeconds(60)),
-            Certificates.ofClusterKey(otherKey),
+            ClusterKeyCertificate.of(otherKey),
             new TlsIdentity(foreign.identity("client").key(), own.chain()))) {
       NodeDialer dialer = NodeDialer.of(keys.showing(wrong));
       assertHas("alert", assertThrows(SSLException.class, () -> exchange(dialer, PING)).toString());

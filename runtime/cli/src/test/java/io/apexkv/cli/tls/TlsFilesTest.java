@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.tls.CertificateReloader;
 import io.apexkv.admin.tls.Certificates;
+import io.apexkv.admin.tls.ClusterKeyCertificate;
 import io.apexkv.admin.tls.NodeFiles;
 import io.apexkv.client.ClientTls;
 import io.apexkv.console.command.UserMistake;
@@ -123,10 +124,14 @@ class TlsFilesTest {
   @Test
   void theIdentityOfAClusterKeyNeverChanges() throws Exception {
     byte[] secret = ClusterKeys.parse("01".repeat(32)).derive("apexkv tls").getFirst();
-    byte[] shown = Certificates.ofClusterKey(secret).certificate().getPublicKey().getEncoded();
+    byte[] shown = ClusterKeyCertificate.of(secret).certificate().getPublicKey().getEncoded();
     assertEquals(
         "56d8fa2223a75cacfcf2c7dc932f527f6832cab21d8d9d21729b58f56a30ad64",
         HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(shown)));
+    byte[] whole = ClusterKeyCertificate.of(new byte[32]).certificate().getEncoded();
+    assertEquals(
+        "31331ba73d387e3170dc451b0b34f26f4670fc16151acccfc6a3bb7c40d0e1c4",
+        HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(whole)));
   }
 
   @Test

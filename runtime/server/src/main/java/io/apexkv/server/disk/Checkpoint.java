@@ -2,6 +2,7 @@ package io.apexkv.server.disk;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.log.NodeLogger;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A point-in-time copy of a data directory, in its subdirectory {@code set-aside}. Like a RocksDB
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Checkpoint {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
+  private static final Logger LOG = NodeLogger.of(Checkpoint.class);
   private static final int BLOCK_BYTES = 4096;
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);

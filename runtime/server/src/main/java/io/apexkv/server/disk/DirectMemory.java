@@ -3,6 +3,7 @@ package io.apexkv.server.disk;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.log.NodeLogger;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The kernel's memory in a real node: direct buffers outside the heap, which a disk transfers as
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DirectMemory implements Memory {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DirectMemory.class);
+  private static final Logger LOG = NodeLogger.of(DirectMemory.class);
 
   private static final int REGION_BYTES = 16 << 20;
 

@@ -1,6 +1,7 @@
 package io.apexkv.server.disk;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.log.NodeLogger;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
@@ -10,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Allocates memory chunks beyond the kernel's budget. Each is a memory-mapped, unlinked file. So
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Overflow {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Overflow.class);
+  private static final Logger LOG = NodeLogger.of(Overflow.class);
 
   /** The number of chunks allocated in memory before files are used. */
   static final int IN_MEMORY = 4;

@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.server.log.NodeLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens files, and waits if the process can't open more at the moment. Clients hold most of the
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PatientOpener implements DiskMode.Opener {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PatientOpener.class);
+  private static final Logger LOG = NodeLogger.of(PatientOpener.class);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**

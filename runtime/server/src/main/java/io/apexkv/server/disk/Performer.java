@@ -2,6 +2,7 @@ package io.apexkv.server.disk;
 
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
+import io.apexkv.server.log.NodeLogger;
 import java.io.IOException;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -20,7 +20,7 @@ import org.slf4j.event.Level;
  */
 class Performer {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Performer.class);
+  private static final Logger LOG = NodeLogger.of(Performer.class);
 
   private final Path directory;
   private final DataFiles files;

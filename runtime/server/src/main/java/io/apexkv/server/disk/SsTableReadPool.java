@@ -4,6 +4,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.ByteViews;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.log.NodeLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -28,7 +28,7 @@ final class SsTableReadPool {
   /** With fewer reads in flight, there is nothing to batch. */
   private static final int MIN_BATCHED_READS = 4;
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.server.disk.TableReads");
+  private static final Logger LOG = NodeLogger.of("io.apexkv.server.disk.TableReads");
 
   /** A poison pill that stops one thread. */
   private static final DiskOperation STOP = new DiskOperation();

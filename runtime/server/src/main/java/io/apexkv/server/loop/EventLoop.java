@@ -9,6 +9,7 @@ import io.apexkv.server.disk.FreeSpaceMonitor;
 import io.apexkv.server.meter.StageTimes.Stage;
 import io.apexkv.server.net.ServerTransport;
 import java.io.IOException;
+import java.nio.channels.ClosedSelectorException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -92,16 +93,21 @@ public final class EventLoop {
     } catch (Throwable broken) {
       ending = new Ending.Broken(broken);
     }
+    close();
+    return ending;
+  }
+
+  /** Closes disk and connections. It may be repeated if it has thrown. */
+  public void close() {
     try {
       transport.close(); // first, because nobody reads what clients send from now on
-    } catch (IOException alreadyBroken) {
+    } catch (IOException | ClosedSelectorException alreadyBroken) {
       // The process ends; the system closes what is left.
     }
     disk.close();
     if (freeSpace != null) {
       freeSpace.close();
     }
-    return ending;
   }
 
   private Ending runBatches() throws IOException {

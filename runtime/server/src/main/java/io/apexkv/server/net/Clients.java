@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
 import io.apexkv.server.access.AuthContext;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.protocol.Protocols;
 import io.apexkv.server.protocol.codec.Codec;
 import java.nio.ByteBuffer;
@@ -16,12 +17,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** All client connections, by the id that the kernel knows them by. */
 final class Clients {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
+  private static final Logger LOG = NodeLogger.of(Clients.class);
 
   /** Of all codecs together, in one batch. */
   private static final int MOST_OWN_STEPS = 128;

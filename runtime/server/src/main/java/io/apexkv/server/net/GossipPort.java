@@ -4,6 +4,7 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.log.NodeLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's UDP port. It seals the kernel's datagrams, and gives the kernel only authentic ones. It
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GossipPort implements Closeable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GossipPort.class);
+  private static final Logger LOG = NodeLogger.of(GossipPort.class);
 
   /** A server's UDP port is its TCP port plus this. */
   public static final int PORT_OFFSET = 1000;

@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.Hello;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.Refusal;
 import io.apexkv.server.access.AuditEvent;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.tls.TlsMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
  */
 final class Peers {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+  private static final Logger LOG = NodeLogger.of(Peers.class);
 
   /** The pause between two attempts to reach a server that is gone. */
   private static final long GONE_DIAL_NANOS = 5_000_000_000L;

@@ -1,9 +1,9 @@
 package io.apexkv.server.net;
 
 import io.apexkv.server.access.FairShareTracker;
+import io.apexkv.server.log.NodeLogger;
 import java.util.Objects;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits the number of connections. Each client has a <em>place</em>. If all places are taken, a
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Places {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Places.class);
+  private static final Logger LOG = NodeLogger.of(Places.class);
 
   /** Clients looked at when a place is needed, and closed when the process is out of files. */
   private static final int ASKED_AT_ONCE = 16;

@@ -10,6 +10,7 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuthState;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.protocol.Protocols;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
@@ -28,7 +29,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's port and all its connections. A batch of the event loop calls {@link #receive}, {@link
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServerTransport implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ServerTransport.class);
+  private static final Logger LOG = NodeLogger.of(ServerTransport.class);
   private static final int ACCEPTS_AT_ONCE = 64;
   private static final int GATHERED = 16;
 

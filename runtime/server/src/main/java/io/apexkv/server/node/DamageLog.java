@@ -4,14 +4,14 @@ import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.server.disk.FileNames;
+import io.apexkv.server.log.NodeLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /** Logs human-readable messages when corruption is detected, repaired, or can't be repaired. */
 final class DamageLog {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.kernel");
+  private static final Logger LOG = NodeLogger.of("io.apexkv.kernel");
 
   private DamageLog() {}
 

@@ -3,6 +3,7 @@ package io.apexkv.server.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.apexkv.server.disk.ChecksummedTextFile;
+import io.apexkv.server.log.NodeLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code servers}, which a server that joined the cluster needs to start. Older releases
@@ -22,7 +22,7 @@ final class JoinedServers {
   static final String FILE_NAME = "servers";
   static final String COPY = "servers.copy";
 
-  private static final Logger LOG = LoggerFactory.getLogger(JoinedServers.class);
+  private static final Logger LOG = NodeLogger.of(JoinedServers.class);
 
   private JoinedServers() {}
 

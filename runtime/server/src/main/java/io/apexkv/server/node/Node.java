@@ -24,6 +24,7 @@ import io.apexkv.server.disk.DiskCounters;
 import io.apexkv.server.disk.FileDisk;
 import io.apexkv.server.disk.FreeSpaceMonitor;
 import io.apexkv.server.disk.MemoryFileSystem;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.loop.EventLoop;
@@ -53,13 +54,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /** One server: a kernel on its data directory and its port. */
 public final class Node {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+  private static final Logger LOG = NodeLogger.of(Node.class);
 
   /** Holds the largest log batch: that of a compare-and-set of two values of 1 MiB. */
   public static final int CHUNK_BYTES = 4 << 20;
@@ -149,8 +149,9 @@ public final class Node {
       throws StartRefused {
     DataDirectory directory =
         DataDirectory.open(settings.dataDirectory(), settings.node(), settings.cluster());
-    GossipStart gossip = GossipStart.open(settings, directory.superblock());
+    GossipStart gossip = null;
     try {
+      gossip = GossipStart.open(settings, directory.superblock());
       Setup setup = setup(gossip.settings(), directory);
       if (isEmbedded) {
         setup.memory().useArena();
@@ -158,8 +159,10 @@ public final class Node {
       Node node = open(settings, directory, setup, gossip, between, otherFiles);
       node.memoryToRelease = isEmbedded ? setup.memory() : null;
       return node;
-    } catch (StartRefused | RuntimeException refused) {
-      closeQuietly(gossip);
+    } catch (StartRefused | RuntimeException | Error refused) {
+      if (gossip != null) {
+        closeQuietly(gossip);
+      }
       closeQuietly(directory);
       throw refused;
     }
@@ -176,14 +179,14 @@ public final class Node {
     List<ServerSocketChannel> listeners = listen(settings);
     try {
       return assemble(settings, directory, setup, listeners, gossip, between, otherFiles);
-    } catch (StartRefused refused) {
-      listeners.forEach(Node::closeQuietly);
-      throw refused;
     } catch (IOException | IllegalArgumentException failed) {
       listeners.forEach(Node::closeQuietly);
       throw new StartRefused(
           "the node can't be set up: " + failed.getMessage() + ".",
           "Change the setting or the file that this names.");
+    } catch (StartRefused | RuntimeException | Error refused) {
+      listeners.forEach(Node::closeQuietly);
+      throw refused;
     }
   }
 
@@ -470,12 +473,23 @@ public final class Node {
     Ending ending = loop.run();
     endRecording(!(ending instanceof Ending.Broken));
     noteIfLeft(ending);
+    releaseStorage();
+    logEnding(ending);
+    return ending;
+  }
+
+  /** Frees the ports, the directory and the memory if {@link #run} has thrown. Repeatable. */
+  public void release() {
+    loop.close();
+    releaseStorage();
+  }
+
+  private void releaseStorage() {
     giveUpDirectory();
     if (memoryToRelease != null && disk instanceof FileDisk files && files.awaitTermination()) {
       memoryToRelease.release();
+      memoryToRelease = null;
     }
-    logEnding(ending);
-    return ending;
   }
 
   /** Before {@link #run}: the time that this node was down shall not count for times to live. */

@@ -1,6 +1,7 @@
 package io.apexkv.server.node;
 
 import io.apexkv.kernel.record.Recorder;
+import io.apexkv.server.log.NodeLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file of a recording. It never overwrites another: a node that is started again with the same
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RecordingFile implements Recorder.Output, Closeable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RecordingFile.class);
+  private static final Logger LOG = NodeLogger.of(RecordingFile.class);
   private static final int BUFFER_BYTES = 1 << 20;
 
   private final Path path;

@@ -3,11 +3,11 @@ package io.apexkv.server.node;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.loop.RuntimeHost;
 import java.util.EnumSet;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -16,7 +16,7 @@ import org.slf4j.event.Level;
  */
 public final class TraceLog implements RuntimeHost.Traces {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.kernel");
+  private static final Logger LOG = NodeLogger.of("io.apexkv.kernel");
 
   /** Elections and the like. With group 0 they are about the map's group, not the whole node. */
   private static final Set<Trace> OF_A_GROUP =
@@ -152,6 +152,36 @@ public final class TraceLog implements RuntimeHost.Traces {
     if (!secondName.isEmpty()) {
       line = line.addKeyValue(secondName, second);
     }
-    line.log(event.name());
+    String meaning = NodeLogger.isEmbedded() ? meaningOf(event) : "";
+    line.log(meaning.isEmpty() ? event.name() : event + ": " + meaning);
+  }
+
+  /** For the readers of an application's log, who do not know the events. */
+  private static String meaningOf(Trace event) {
+    return switch (event) {
+      case SERVER_SUSPECT -> "a member is slow to answer";
+      case SERVER_DEAD -> "a member has stopped answering";
+      case QUORUM_LOST -> "this leader reaches no majority, and steps down";
+      case TORN_TAIL_CUT -> "dropped an incomplete write at the end of the WAL";
+      case LOG_FULL, DISK_FULL -> "writes are refused until there is free space";
+      case DISK_HANGS -> "a write to the WAL has not finished";
+      case MEMORY_OVERFLOWS -> "the node exceeds its memory budget";
+      case FETCH_ABANDONED -> "a snapshot transfer was aborted";
+      case SNAPSHOT_DAMAGED -> "a snapshot is corrupt, and is written again";
+      case SNAPSHOT_WITHOUT_ROOM -> "the disk has no free space for a snapshot";
+      case HAND_OVER_FAILED -> "a leadership transfer has timed out";
+      case IN_DOUBT -> "the WAL may lack its last entries";
+      case REFOUNDED -> "disaster recovery has made this replica the only voter";
+      case PEER_OUTDATED -> "ignoring a member that runs on an old copy of its directory";
+      case STRANGER -> "ignoring a node that may belong to another cluster";
+      case DATAGRAMS_UNANSWERED -> "a member does not answer on its UDP gossip port";
+      case PEER_LAGS -> "the write limit for a lagging member, in bytes a second; 0 is none";
+      case PEER_TOO_SLOW -> "a member falls behind even at the lowest write limit";
+      case PEER_RELAYED -> "the route to a member has changed; relay 0 is direct";
+      case FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER -> "this node's new Raft role";
+      case SPILLED -> "flushed a memtable";
+      case MERGED -> "finished a compaction";
+      default -> "";
+    };
   }
 }

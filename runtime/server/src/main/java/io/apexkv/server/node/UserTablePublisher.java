@@ -4,13 +4,13 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.server.access.AuthState;
+import io.apexkv.server.log.NodeLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Publishes the kernel's user table to the connections after each batch, and logs changes. */
 final class UserTablePublisher implements Runnable {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.server.node.UserNews");
+  private static final Logger LOG = NodeLogger.of("io.apexkv.server.node.UserNews");
 
   private final NodeSettings settings;
   private final Kernel kernel;
