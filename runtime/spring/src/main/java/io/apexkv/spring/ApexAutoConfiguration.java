@@ -5,11 +5,9 @@ import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.embedded.ApexNode;
-import io.apexkv.embedded.ApexNodeBuilder;
 import io.apexkv.kernel.base.Nullable;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.nio.file.Path;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -24,8 +22,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.integration.support.locks.LockRegistry;
-import org.springframework.util.unit.DataSize;
 
 /** Provides an {@link ApexClient}, and an adapter for each supported library on the class path. */
 @AutoConfiguration
@@ -35,7 +33,7 @@ public final class ApexAutoConfiguration {
 
   /** An embedded node, for the beans that must also load without {@code apexkv-embedded}. */
   record LocalNode(
-      ApexClient client,
+      Supplier<ClientHandle> client,
       String address,
       Supplier<Optional<String>> notReadyReason,
       Supplier<Optional<Integer>> memberCount) {
@@ -46,16 +44,33 @@ public final class ApexAutoConfiguration {
     }
   }
 
-  @Bean
-  @ConditionalOnMissingBean
-  ApexClient apexClient(
-      ApexProperties properties,
-      ObjectProvider<LocalNode> node,
-      ObjectProvider<SslBundles> bundles) {
-    LocalNode local = node.getIfAvailable();
-    if (local != null) {
-      return local.client();
+  /** Closes a client with its context, unless the client belongs to a node. */
+  record ClientHandle(ApexClient client, boolean isOwned) implements AutoCloseable {
+    @Override
+    public void close() {
+      if (isOwned) {
+        client.close();
+      }
     }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnMissingBean(ApexClient.class)
+  static class ClientConfiguration {
+    @Bean
+    ClientHandle apexClientHandle(
+        ApexProperties properties, Optional<LocalNode> node, ObjectProvider<SslBundles> bundles) {
+      return node.map(local -> local.client().get())
+          .orElseGet(() -> new ClientHandle(connect(properties, bundles), true));
+    }
+
+    @Bean(destroyMethod = "")
+    ApexClient apexClient(ClientHandle handle) {
+      return handle.client();
+    }
+  }
+
+  private static ApexClient connect(ApexProperties properties, ObjectProvider<SslBundles> bundles) {
     if (properties.servers().isEmpty()) {
       throw new IllegalStateException(
           "ApexKV has no cluster. Set apexkv.servers, or add the dependency apexkv-embedded and set"
@@ -73,33 +88,56 @@ public final class ApexAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(ApexNode.class)
   @ConditionalOnProperty("apexkv.embedded.directory")
+  @ConditionalOnMissingBean(ApexNode.class)
   static class EmbeddedConfiguration {
     @Bean
-    ApexNode apexNode(ApexProperties properties) {
+    SharedNode apexSharedNode(ApexProperties properties) {
       if (!properties.servers().isEmpty() || properties.sslBundle() != null) {
         throw new IllegalStateException(
             "apexkv.servers and apexkv.ssl-bundle are for a remote cluster. An embedded node takes"
                 + " apexkv.embedded.members and apexkv.embedded.cluster-key.");
       }
-      ApexProperties.Embedded embedded = properties.embedded();
-      ApexNodeBuilder node =
-          ApexNode.builder(Path.of(Objects.requireNonNull(embedded.directory())));
-      if (!embedded.members().isEmpty()) {
-        node.members(String.join(",", embedded.members()));
-      }
-      Optional.ofNullable(embedded.address()).ifPresent(node::address);
-      Optional.ofNullable(embedded.bind()).ifPresent(node::bind);
-      Optional.ofNullable(embedded.clusterKey()).map(Path::of).ifPresent(node::tls);
-      Optional.ofNullable(embedded.memory()).map(DataSize::toBytes).ifPresent(node::memoryBytes);
-      Optional.ofNullable(embedded.electionTimeout()).ifPresent(node::electionTimeout);
-      Optional.ofNullable(embedded.startTimeout()).ifPresent(node::startTimeout);
-      Optional.ofNullable(embedded.holdLevel()).ifPresent(node::holdLevel);
-      return node.client(properties::customize).start();
+      return SharedNode.acquire(properties);
     }
 
+    @Bean(destroyMethod = "")
+    ApexNode apexNode(SharedNode shared) {
+      return shared.node();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(ApexNode.class)
+  static class LocalNodeConfiguration {
+    /**
+     * Never lazy: the other members need this node's vote before anything here uses it.
+     *
+     * @param unusedDependencies makes Spring close the nodes after the users of the client
+     */
     @Bean
-    LocalNode apexLocalNode(ApexNode node) {
-      return new LocalNode(node.client(), node.address(), node::notReadyReason, node::memberCount);
+    @Lazy(false)
+    @Nullable
+    LocalNode apexLocalNode(
+        ApexProperties properties,
+        List<ApexNode> unusedDependencies,
+        ObjectProvider<ApexNode> nodes,
+        Optional<SharedNode> shared) {
+      ApexNode node = nodes.getIfUnique();
+      if (node == null || !properties.servers().isEmpty()) {
+        return null;
+      }
+      List<?> applied =
+          shared.isPresent() ? shared.get().startedWith().clientSettings() : List.of();
+      Supplier<ClientHandle> client =
+          () -> {
+            if (applied.equals(properties.clientSettings())) {
+              return new ClientHandle(node.client(), false);
+            }
+            ApexClientBuilder builder = node.clientBuilder();
+            properties.customize(builder);
+            return new ClientHandle(builder.build(), true);
+          };
+      return new LocalNode(client, node.address(), node::notReadyReason, node::memberCount);
     }
   }
 

@@ -1,12 +1,14 @@
 package io.apexkv.spring;
 
 import io.apexkv.client.ApexClient;
-import io.apexkv.client.ApexException;
+import io.apexkv.client.UnknownOutcomeException;
 import io.apexkv.client.core.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -14,7 +16,10 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
-/** ShedLock's locks, each a key that expires after {@code lockAtMostFor} by the cluster's clock. */
+/**
+ * ShedLock's locks, each a key that expires after {@code lockAtMostFor} by the cluster's clock. The
+ * client finishes an unlock after an outage, and removes a lock whose grant was not confirmed.
+ */
 public final class ApexLockProvider implements ExtensibleLockProvider {
   private final ApexClient client;
   private final String keyPrefix;
@@ -28,14 +33,27 @@ public final class ApexLockProvider implements ExtensibleLockProvider {
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     HeldLock lock = new HeldLock(configuration, UUID.randomUUID().toString());
-    return lock.store(new Transaction().ifAbsent(lock.key));
+    try {
+      Optional<SimpleLock> held = lock.store(new Transaction().ifAbsent(lock.key));
+      if (held.isPresent() && Thread.currentThread().isInterrupted()) {
+        lock.releaseAsync(Instant.MIN).join();
+        throw new LockException("the thread was interrupted while it locked " + lock.key);
+      }
+      return held;
+    } catch (LockException failed) {
+      if (failed.getCause() instanceof UnknownOutcomeException) {
+        var unusedWait = lock.releaseAsync(Instant.MIN);
+      }
+      throw failed;
+    }
   }
 
+  /** Waits through an interrupt, because a release must not overtake this request. */
   private boolean transact(Transaction transaction) {
     try {
-      return client.transact(transaction).succeeded();
-    } catch (ApexException failed) {
-      throw new LockException("ApexKV did not confirm the lock request", failed);
+      return client.transactAsync(transaction).join().succeeded();
+    } catch (CompletionException failed) {
+      throw new LockException("ApexKV did not confirm the lock request", failed.getCause());
     }
   }
 
@@ -65,12 +83,18 @@ public final class ApexLockProvider implements ExtensibleLockProvider {
 
     @Override
     protected void doUnlock() {
-      Transaction ifOwned = new Transaction().ifValue(key, owner);
-      Instant earliest = lockConfiguration.getLockAtLeastUntil();
-      transact(
-          earliest.isAfter(ClockProvider.now())
-              ? ifOwned.expire(key, until(earliest))
-              : ifOwned.delete(key));
+      releaseAsync(lockConfiguration.getLockAtLeastUntil()).join();
+    }
+
+    CompletableFuture<Void> releaseAsync(Instant earliest) {
+      return client.releaseAsync(
+          () -> {
+            Transaction ifOwned = new Transaction().ifValue(key, owner);
+            return earliest.isAfter(ClockProvider.now())
+                ? ifOwned.expire(key, until(earliest))
+                : ifOwned.delete(key);
+          },
+          lockConfiguration.getLockAtMostFor());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.apexkv.spring;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -29,7 +30,16 @@ record ApexProperties(
       @Nullable DataSize memory,
       @Nullable Duration electionTimeout,
       @Nullable Duration startTimeout,
-      @Nullable Integer holdLevel) {}
+      @Nullable Integer holdLevel,
+      @Nullable Integer partitions,
+      boolean crossPartitionTransactions) {}
+
+  /** The values that {@link #customize} uses; empty if it changes nothing. */
+  List<?> clientSettings() {
+    return timeout == null && password == null
+        ? List.of()
+        : Arrays.asList(timeout, username, password);
+  }
 
   void customize(ApexClientBuilder client) {
     if (timeout != null) {

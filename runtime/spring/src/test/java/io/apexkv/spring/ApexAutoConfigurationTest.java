@@ -3,21 +3,26 @@ package io.apexkv.spring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.Transaction;
 import io.apexkv.embedded.ApexNode;
+import io.apexkv.embedded.ApexNodeException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -95,6 +100,72 @@ class ApexAutoConfigurationTest {
               });
       assertEquals(Optional.of("v"), node.client().get("k"));
     }
+  }
+
+  @Test
+  void contextsShareTheNodeOfADirectoryUntilTheLastCloses() {
+    embedded()
+        .run(
+            first -> {
+              embedded().run(second -> second.getBean(ApexClient.class).put("k", "v"));
+              assertEquals(Optional.of("v"), first.getBean(ApexClient.class).get("k"));
+              embedded()
+                  .withPropertyValues("apexkv.embedded.partitions=2")
+                  .run(
+                      other ->
+                          assertTrue(
+                              String.valueOf(other.getStartupFailure())
+                                  .contains("or another directory")));
+              embedded()
+                  .withPropertyValues("apexkv.timeout=1m")
+                  .run(
+                      last -> {
+                        first.close();
+                        assertEquals(Optional.of("v"), last.getBean(ApexClient.class).get("k"));
+                      });
+            });
+    ApexNode.start(directory).close();
+  }
+
+  @Test
+  void theApplicationsOwnNodeReplacesTheStarters() {
+    for (ApplicationContextRunner each : List.of(runner, embedded())) {
+      each.withBean("own", ApexNode.class, () -> ApexNode.start(directory))
+          .run(
+              context -> {
+                assertSame(
+                    context.getBean(ApexNode.class).client(), context.getBean(ApexClient.class));
+                // Spring closes beans against the order of these dependencies.
+                var beans = context.getBeanFactory();
+                assertTrue(List.of(beans.getDependentBeans("own")).contains("apexLocalNode"));
+                assertTrue(
+                    List.of(beans.getDependentBeans("apexLocalNode")).contains("apexClientHandle"));
+              });
+    }
+  }
+
+  @Test
+  void lazyInitializationStillStartsTheNode() {
+    embedded()
+        .withInitializer(
+            context ->
+                context.addBeanFactoryPostProcessor(
+                    new LazyInitializationBeanFactoryPostProcessor()))
+        .run(_ -> assertThrows(ApexNodeException.class, () -> ApexNode.start(directory)));
+  }
+
+  @Test
+  void aTransactionMaySpanPartitions() {
+    embedded()
+        .withPropertyValues(
+            "apexkv.embedded.partitions=4", "apexkv.embedded.cross-partition-transactions=true")
+        .run(
+            context -> {
+              ApexClient client = context.getBean(ApexClient.class);
+              assertEquals(4, client.describe().groups().size());
+              assertTrue(
+                  client.transact(new Transaction().put("a", "1").put("b", "2")).succeeded());
+            });
   }
 
   @Test
