@@ -122,6 +122,8 @@
                 <moduleInfoSource>
                   module io.apexkv.embedded {
                     requires transitive io.apexkv.client;
+                    requires java.logging;
+                    requires java.naming;
                     requires jdk.management;
                     requires jdk.net;
                     requires jdk.unsupported;
