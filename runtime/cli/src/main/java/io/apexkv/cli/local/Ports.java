@@ -8,11 +8,11 @@ import io.apexkv.cli.process.PortList;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds free ports of this machine. */
 public final class Ports {
@@ -20,13 +20,9 @@ public final class Ports {
   private static final int FIRST_GUESS = 7101;
   private static final int LAST_GUESS = 60_001;
   private static final int GUESS_STEP = 100;
-  private static final int TRIAL_FIRST = 10_000;
 
-  /**
-   * Below those that systems give to connections going out: while a node is down, nobody's
-   * connection may take its port.
-   */
-  private static final int TRIAL_END = 30_000;
+  /** Claimed on first use, until the process exits. */
+  private static @Nullable PortBlock block;
 
   private Ports() {}
 
@@ -50,9 +46,10 @@ public final class Ports {
     }
   }
 
-  /** Ports in a row that are free now, others for each caller as far as chance goes. */
-  public static PortList someFree(int count) {
-    return freeFrom(ThreadLocalRandom.current().nextInt(TRIAL_FIRST, TRIAL_END), count);
+  /** Ports in a row that are free now, and that no other caller or process gets. */
+  public static synchronized PortList someFree(int count) {
+    block = block == null ? PortBlock.claim() : block;
+    return block.next(count);
   }
 
   /** One such port. */
