@@ -84,7 +84,7 @@ public abstract class AbstractApexClient implements ApexClient {
   }
 
   /** A monotonic clock. It stands still by default, so that only {@link #after} measures time. */
-  long nanoTime() {
+  protected long nanoTime() {
     return 0;
   }
 

@@ -91,7 +91,7 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
-  long nanoTime() {
+  protected long nanoTime() {
     return client.nanoTime();
   }
 

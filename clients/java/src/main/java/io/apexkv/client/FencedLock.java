@@ -68,12 +68,12 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     client.requireMayWait();
     Duration timeout = Duration.ofNanos(unit.toNanos(time));
-    if (local.tryLock(0, unit)) { // reads no clock, so that simulated tests repeat exactly
+    if (local.tryLock(0, unit)) {
       return enterInterruptibly(timeout);
     }
-    long startNanos = System.nanoTime();
+    long startNanos = client.nanoTime();
     return local.tryLock(time, unit)
-        && enterInterruptibly(timeout.minusNanos(System.nanoTime() - startNanos));
+        && enterInterruptibly(timeout.minusNanos(client.nanoTime() - startNanos));
   }
 
   /**

@@ -99,7 +99,7 @@ final class SocketClient extends AbstractApexClient {
   }
 
   @Override
-  long nanoTime() {
+  protected long nanoTime() {
     return System.nanoTime();
   }
 

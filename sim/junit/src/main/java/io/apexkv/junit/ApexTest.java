@@ -23,7 +23,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>The method may have any number of {@link io.apexkv.client.ApexClient} parameters, each a
  * client of its own, and a {@link SimulatedCluster}. The same seed gives the same run, to the last
- * byte, as long as the test uses one thread. If it fails, the seed is in the failure's message.
+ * byte, as long as the test uses one thread and {@linkplain SimulatedCluster#spawn tasks}. If it
+ * fails, the seed is in the failure's message.
  *
  * <p>After the method, the cluster itself is judged: what the clients saw has to be linearizable.
  */
@@ -48,7 +49,7 @@ public @interface ApexTest {
 
   /**
    * Raft groups of the cluster, 1 to 16. With several, a transaction on keys of different groups is
-   * refused, as in production.
+   * refused until {@link SimulatedCluster#enableCrossPartitionTransactions}, as in production.
    */
   int groups() default 1;
 }

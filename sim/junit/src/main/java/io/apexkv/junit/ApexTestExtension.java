@@ -1,6 +1,7 @@
 package io.apexkv.junit;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.page.Origin;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.opentest4j.AssertionFailedError;
 import org.opentest4j.TestAbortedException;
@@ -44,8 +46,14 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     }
     boolean isLatestLevel =
         AnnotationSupport.isAnnotated(context.getTestMethod(), LatestLevel.class);
-    return LongStream.range(test.seed(), test.seed() + test.seeds())
-        .mapToObj(seed -> new OneSeed(seed, test, isLatestLevel));
+    FaultShrinker shrinker = new FaultShrinker();
+    Stream<TestRun> runs =
+        LongStream.range(test.seed(), test.seed() + test.seeds()).mapToObj(TestRun::ofSeed);
+    // JUnit takes the next run only after the last one has ended, unless it runs them in parallel.
+    if (isLatestLevel && context.getExecutionMode() == ExecutionMode.SAME_THREAD) {
+      runs = Stream.concat(runs, shrinker.replays());
+    }
+    return runs.map(run -> new OneSeed(run, test, isLatestLevel, shrinker));
   }
 
   private static ApexTest annotation(Method method) {
@@ -53,17 +61,17 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
   }
 
   /** One run of the method. */
-  private record OneSeed(long seed, ApexTest test, boolean isLatestLevel)
+  private record OneSeed(TestRun run, ApexTest test, boolean isLatestLevel, FaultShrinker shrinker)
       implements TestTemplateInvocationContext {
 
     @Override
     public String getDisplayName(int invocationIndex) {
-      return "seed " + seed;
+      return run.name();
     }
 
     @Override
     public List<Extension> getAdditionalExtensions() {
-      return List.of(new OneCluster(seed, test, isLatestLevel));
+      return List.of(new OneCluster(run, test, isLatestLevel, shrinker));
     }
   }
 
@@ -78,15 +86,25 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     private final long seed;
     private final ApexTest test;
     private final SimulatedCluster cluster;
+    private final TestRun run;
+    private final FaultShrinker shrinker;
 
-    OneCluster(long seed, ApexTest test, boolean isLatestLevel) {
-      this.seed = seed;
+    /** Identifies the run's first failure; null while it has none. */
+    private @Nullable String signature;
+
+    OneCluster(TestRun run, ApexTest test, boolean isLatestLevel, FaultShrinker shrinker) {
+      this.run = run;
+      this.shrinker = shrinker;
+      this.seed = run.seed();
       this.test = test;
       this.cluster =
           isLatestLevel
               ? SimulatedCluster.startAtLatestLevel(
                   seed, test.servers(), test.groups(), test.faults())
               : SimulatedCluster.start(seed, test.servers(), test.groups(), test.faults());
+      if (run.kind() != TestRun.Kind.SEED) {
+        cluster.trouble().replay(run.faults());
+      }
     }
 
     @Override
@@ -103,11 +121,11 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     /** The method is over: now the cluster is judged, unless the test has failed anyway. */
     @Override
     public void afterTestExecution(ExtensionContext context) throws IOException {
-      if (context.getExecutionException().isEmpty()) {
+      if (context.getExecutionException().isEmpty() && signature == null) {
         try {
           cluster.verify();
         } catch (RuntimeException | AssertionError violation) {
-          throw told(violation, context);
+          failed(violation, context);
         }
       }
     }
@@ -115,9 +133,20 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure)
         throws Throwable {
-      throw failure instanceof TestAbortedException
-          ? failure
-          : told(cluster.time().reasonFor(failure), context);
+      if (failure instanceof TestAbortedException) {
+        throw failure;
+      }
+      failed(cluster.time().reasonFor(failure), context);
+    }
+
+    /** A trial only informs the shrinker. Any other run reports its failure. */
+    private void failed(Throwable failure, ExtensionContext context) throws IOException {
+      if (signature == null) {
+        signature = FaultShrinker.signature(failure, context.getRequiredTestMethod());
+      }
+      if (run.kind() != TestRun.Kind.TRIAL) {
+        throw told(failure, context);
+      }
     }
 
     @Override
@@ -135,12 +164,14 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     @Override
     public void afterEach(ExtensionContext context) {
       cluster.close();
+      shrinker.ended(run, signature, cluster.trouble().injected());
     }
 
     /** The failure, with how to repeat it in its message: summaries show nothing else. */
     private AssertionError told(Throwable failure, ExtensionContext context) throws IOException {
       String message =
           (failure instanceof AssertionError ? failure.getMessage() : failure.toString())
+              + timeline()
               + "\nTo repeat it alone: "
               + line()
               + "\n"
@@ -154,6 +185,12 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
               : new AssertionFailedError(message, failure);
       told.setStackTrace(failure.getStackTrace());
       return told;
+    }
+
+    private String timeline() {
+      String lines = cluster.timeline();
+      String heading = run.kind() == TestRun.Kind.SHRUNK ? shrinker.summary(run) : "Last events:";
+      return lines.isEmpty() ? "" : "\n" + heading + "\n" + lines;
     }
 
     private String line() {
@@ -173,7 +210,11 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
       }
       String name = context.getRequiredTestClass().getSimpleName();
       String title = name + "." + context.getRequiredTestMethod().getName() + ", seed " + seed;
-      Path file = Path.of(folder.get(), title.replace(", seed ", "-") + ".html");
+      Path file =
+          Path.of(
+              folder.get(),
+              title.replace(", seed ", run.kind() == TestRun.Kind.SHRUNK ? "-shrunk-" : "-")
+                  + ".html");
       Files.createDirectories(file.toAbsolutePath().getParent());
       Files.writeString(
           file, cluster.page(new Origin(title, line(), ""), String.valueOf(failure.getMessage())));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Records each key change when the first server applies it, to guide the history checker. */
 final class AppliedSteps implements WorldObserver {
@@ -18,13 +19,15 @@ final class AppliedSteps implements WorldObserver {
   private record Newest(StoreStep step, int server) {}
 
   private final World world;
+  private final Consumer<AppliedChange> onChange;
   private final List<StoreStep> steps = new ArrayList<>();
   private final TreeMap<Integer, Newest> newestOfGroup = new TreeMap<>();
 
   /** By server: the process that is observed. */
   private final TreeMap<Integer, Long> lives = new TreeMap<>();
 
-  AppliedSteps(World world) {
+  AppliedSteps(World world, Consumer<AppliedChange> onChange) {
+    this.onChange = onChange;
     this.world = world;
   }
 
@@ -52,6 +55,7 @@ final class AppliedSteps implements WorldObserver {
     }
     if (change.version() == newest.step().version() && server == newest.server()) {
       newest.step().values().put(change.key(), Optional.ofNullable(change.value()));
+      onChange.accept(change);
     }
   }
 }

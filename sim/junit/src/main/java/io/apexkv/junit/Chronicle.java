@@ -16,6 +16,7 @@ import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.StrictlySerializable;
+import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** What clients asked and what they were told, as a history for the checker. */
 final class Chronicle {
@@ -44,8 +46,8 @@ final class Chronicle {
 
   private final AppliedSteps applied;
 
-  Chronicle(World world, Journal.Listener listener) {
-    applied = new AppliedSteps(world);
+  Chronicle(World world, Journal.Listener listener, Consumer<AppliedChange> onChange) {
+    applied = new AppliedSteps(world, onChange);
     transactions = new TransactionJournal(world);
     this.listener = listener;
   }
@@ -81,7 +83,7 @@ final class Chronicle {
     open.stream()
         .filter(key -> !transactionKeys.contains(key))
         .forEach(key -> judged.clear(id(keys, key.getBytes(StandardCharsets.ISO_8859_1))));
-    boolean isDecided = serializable.check(submissions);
+    boolean isDecided = serializable.check(submissions, transactions::partitionOf);
     if (!new Linearizable().check(plain, judged)) {
       isDecided &= Linearizable.result(plain).undecidedKeys().stream().allMatch(judged::get);
     }

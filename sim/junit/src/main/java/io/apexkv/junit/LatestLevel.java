@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Runs the cluster of an {@link ApexTest} at the latest feature level, like a new real cluster.
- * Recommended. Otherwise it stays at level 0: it has no history keyspaces, and an election resets
- * no TTL.
+ * Recommended. Otherwise it stays at level 0: it has no history keyspaces, an election resets no
+ * TTL, {@link Faults#ALL} pauses no client, and a failure is not shrunk.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

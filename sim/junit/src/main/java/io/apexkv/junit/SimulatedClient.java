@@ -3,12 +3,13 @@ package io.apexkv.junit;
 import io.apexkv.client.AbstractApexClient;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.HistoryKeyspace;
+import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.wire.FeatureGate;
-import io.apexkv.sim.client.CoreDriver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,27 +19,21 @@ import java.util.function.ObjLongConsumer;
 final class SimulatedClient extends AbstractApexClient {
 
   private final SimulatedCluster cluster;
-  private final int number;
-  private final CoreDriver core;
-  private final LostAnswers lost;
+  private final ClientProcess process;
 
-  SimulatedClient(SimulatedCluster cluster, int number, CoreDriver core) {
-    this(cluster, number, core, new LostAnswers(), ReadFrom.LEADER);
-    core.loseAnswersIf(lost::loses);
-  }
-
-  private SimulatedClient(
-      SimulatedCluster cluster, int number, CoreDriver core, LostAnswers lost, ReadFrom readFrom) {
+  SimulatedClient(SimulatedCluster cluster, ClientProcess process, ReadFrom readFrom) {
     super(readFrom);
     this.cluster = cluster;
-    this.number = number;
-    this.core = core;
-    this.lost = lost;
+    this.process = process;
+  }
+
+  ClientProcess process() {
+    return process;
   }
 
   @Override
   public ApexClient reading(ReadFrom from) {
-    return new SimulatedClient(cluster, number, core, lost, from);
+    return new SimulatedClient(cluster, process, from);
   }
 
   @Override
@@ -53,7 +48,8 @@ final class SimulatedClient extends AbstractApexClient {
 
   @Override
   protected <T> CompletableFuture<T> newFuture() {
-    return new SimulatedFuture<>(cluster.time());
+    return new SimulatedFuture<>(
+        cluster.time(), process::isPaused, lock -> cluster.granted(process, lock));
   }
 
   @Override
@@ -64,40 +60,49 @@ final class SimulatedClient extends AbstractApexClient {
   @Override
   protected CompletableFuture<Void> after(Duration delay) {
     CompletableFuture<Void> over = newFuture();
-    cluster.time().later(TimeUnit.NANOSECONDS.convert(delay), () -> over.complete(null));
+    cluster
+        .time()
+        .later(
+            TimeUnit.NANOSECONDS.convert(delay), () -> process.execute(() -> over.complete(null)));
     return over;
   }
 
   @Override
+  protected long nanoTime() {
+    return cluster.nowNanos();
+  }
+
+  @Override
   protected void runListener(Runnable listener) {
-    cluster.time().runBetweenEvents(listener);
+    cluster.time().runBetweenEvents(() -> !process.isPaused(), listener);
   }
 
   @Override
   public void submit(ClientRequest request, Completion completion) {
-    Runnable send =
-        () -> {
-          Completion noted = cluster.asked(number, request, completion);
-          core.submit(request, request.isWrite() ? lost.writing(noted) : noted);
-        };
-    cluster.standIn().send(send, completion);
+    cluster.standIn().send(() -> cluster.send(process, request, completion), completion);
+  }
+
+  @Override
+  public Watch watch(WatchRequest request) {
+    cluster.scheduler().run(() -> cluster.trouble().beforeWatch(process));
+    Watch watch = super.watch(request);
+    cluster.scheduler().run(() -> cluster.events().add(process.name(), "opens a watch"));
+    return watch;
+  }
+
+  @Override
+  public CompletableFuture<Watch> watchAsync(WatchRequest request) {
+    cluster.scheduler().run(() -> cluster.trouble().beforeWatch(process));
+    return super.watchAsync(request);
   }
 
   @Override
   protected void withWatches(ObjLongConsumer<WatchCore> input) {
-    synchronized (cluster) {
-      core.withWatches(input);
-    }
-  }
-
-  LostAnswers lostAnswers() {
-    return lost;
+    cluster.scheduler().run(() -> process.withWatches(input));
   }
 
   @Override
   public void close() {
-    synchronized (cluster) {
-      core.close();
-    }
+    cluster.scheduler().run(process::close);
   }
 }

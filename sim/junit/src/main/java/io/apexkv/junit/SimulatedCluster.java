@@ -3,16 +3,17 @@ package io.apexkv.junit;
 import io.apexkv.checker.history.History;
 import io.apexkv.checker.transactions.Submission;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.Lock;
 import io.apexkv.client.core.ClientRequest;
-import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClusterLevel;
-import io.apexkv.sim.client.CoreDriver;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.page.Origin;
@@ -26,9 +27,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -37,8 +41,8 @@ import java.util.stream.IntStream;
  * disks and simulated clocks. Servers have numbers from 1.
  *
  * <p>Simulated time stands still while your code runs. It passes while your code waits for an
- * answer or calls {@link #advance}. So with one thread, a run depends only on its seed. You can use
- * several threads, but then each run is different.
+ * answer or calls {@link #advance}. So with one thread and its {@linkplain #spawn tasks}, a run
+ * depends only on its seed. You can start other threads, but then each run is different.
  *
  * <p>The simulator checks the cluster after each event. If a check finds a bug of ApexKV, the call
  * during which time passed throws an {@link AssertionError}, and so do all later calls and {@link
@@ -57,7 +61,11 @@ public final class SimulatedCluster implements AutoCloseable {
   private final World world;
   private final RunRecorder recorder = new RunRecorder();
   private final Chronicle chronicle;
-  private final List<SimulatedClient> clients = new ArrayList<>();
+  private final List<ClientProcess> clients = new ArrayList<>();
+  private final Timeline events;
+  private final Narrator narrator;
+  private final Scheduler scheduler;
+  private final SpawnedTasks spawned;
   private final SimulatedTime time;
   private final StandIn standIn;
   private final Breakage breakage;
@@ -65,17 +73,26 @@ public final class SimulatedCluster implements AutoCloseable {
 
   private SimulatedCluster(long seed, int servers, int groups, Faults faults, int level) {
     world = World.idle(TestPlan.of(seed, servers, groups, level), KernelSubject.FACTORY);
-    chronicle = new Chronicle(world, recorder);
+    events = new Timeline(world::nowNanos);
+    narrator = new Narrator(events);
+    chronicle = new Chronicle(world, recorder, narrator::applied);
     recorder.begins(world);
     world.observe(new Oracles(world, Set.of()));
     world.observe(chronicle.observer());
     world.observe(recorder);
     world.observeFrames(recorder);
-    time = new SimulatedTime(this, world.queue());
+    scheduler = new Scheduler(this, world.luck());
+    time = new SimulatedTime(scheduler, world.queue());
     standIn = new StandIn(this, time);
     breakage = new Breakage(world);
-    trouble = new Trouble(this, world, breakage, faults);
-    restartAll();
+    spawned = new SpawnedTasks(scheduler, time, standIn);
+    boolean strikesClients = faults == Faults.ALL && level == Compatibility.PROGRAM_LEVEL;
+    trouble =
+        new Trouble(this, breakage, faults, new FaultDraws(world.luck(), groups, strikesClients));
+    if (strikesClients) {
+      time.runListenersAsTasks();
+    }
+    everyServer().forEach(this::reboot);
     IntStream.rangeClosed(1, groups).forEach(this::awaitLeader);
   }
 
@@ -104,7 +121,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return start(seed, servers, groups, faults, ClusterLevel.TWO);
   }
 
-  /** Starts a cluster at the latest feature level, like a new real cluster. */
+  /**
+   * Starts a cluster at the latest feature level, like a new real cluster. Its faults and runs may
+   * change with each release.
+   */
   public static SimulatedCluster startAtLatestLevel(
       long seed, int servers, int groups, Faults faults) {
     SimulatedCluster cluster = start(seed, servers, groups, faults, Compatibility.PROGRAM_LEVEL);
@@ -129,17 +149,49 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /** A new client, with the settings that {@link ApexClient#connect} gives. */
-  public synchronized ApexClient newClient() {
-    int number = clients.size();
-    if (number == MOST_CLIENTS) {
+  public ApexClient newClient() {
+    return new SimulatedClient(this, scheduler.call(this::newProcess), ReadFrom.LEADER);
+  }
+
+  private ClientProcess newProcess() {
+    if (clients.size() == MOST_CLIENTS) {
       throw new IllegalStateException(
           "a simulated cluster has at most " + MOST_CLIENTS + " clients");
     }
-    ClientSettings settings = CoreDriver.usual(world, number);
-    SimulatedClient client =
-        new SimulatedClient(this, number, new CoreDriver(world, number, settings));
-    clients.add(client);
-    return client;
+    clients.add(new ClientProcess(this, clients.size()));
+    return clients.getLast();
+  }
+
+  /**
+   * Starts blocking code beside the test. Tasks run one at a time while the test lets time pass,
+   * each until it blocks, in an order that the seed decides. A task that throws fails the test.
+   *
+   * @return completes when the task has returned. Cancelling it stops the task like a crash: from
+   *     then on, each of its calls throws an error. The end of the test stops all tasks.
+   */
+  public CompletableFuture<Void> spawn(Task task) {
+    Objects.requireNonNull(task);
+    return scheduler.call(() -> spawned.start(task));
+  }
+
+  /** {@linkplain #spawn Spawns} tasks, and waits until all have returned. */
+  public void runConcurrently(Task... tasks) {
+    Arrays.stream(tasks).map(this::spawn).toList().forEach(CompletableFuture::join);
+  }
+
+  /**
+   * Lets transactions span groups. Call it before you inject faults: it waits for every running
+   * server.
+   *
+   * @throws IllegalStateException unless the cluster is at the latest level
+   */
+  public void enableCrossPartitionTransactions() {
+    if (!FeatureGate.CROSS_PARTITION_TRANSACTIONS.isOpenAt(level())) {
+      throw new IllegalStateException(
+          "cross-partition transactions need @LatestLevel or SimulatedCluster.startAtLatestLevel");
+    }
+    changeMap(new MapChange.EnableCrossPartitionTransactions());
+    awaitMap(map -> map.policy().crossPartitionTransactions());
   }
 
   /**
@@ -151,25 +203,27 @@ public final class SimulatedCluster implements AutoCloseable {
    * @param write W: the copies that must store a write
    * @throws IllegalArgumentException if the cluster rejects these settings
    */
-  public synchronized void createQuorumKeyspace(String name, int copies, int read, int write) {
+  public void createQuorumKeyspace(String name, int copies, int read, int write) {
     KeyspaceSettings settings =
         new KeyspaceSettings(
             name, copies, read, write, false, KeyspaceSettings.DEFAULT_GRACE_MILLIS);
-    String problem = settings.problem();
-    if (problem.isEmpty()) {
-      CompletableFuture<String> refusal = new CompletableFuture<>();
-      new AdministratorLink(world)
-          .change(new MapChange.CreateKeyspace(settings), refusal::complete);
-      problem = await(refusal);
+    if (!settings.problem().isEmpty()) {
+      throw new IllegalArgumentException(settings.problem());
     }
-    if (!problem.isEmpty()) {
-      throw new IllegalArgumentException(problem);
-    }
+    changeMap(new MapChange.CreateKeyspace(settings));
     awaitMap(
         map ->
             Optional.ofNullable(map.keyspaces().named(name))
                 .filter(Keyspace::isPlaced)
                 .isPresent());
+  }
+
+  private void changeMap(MapChange change) {
+    CompletableFuture<String> refusal = new CompletableFuture<>();
+    scheduler.run(() -> new AdministratorLink(world).change(change, refusal::complete));
+    if (!await(refusal).isEmpty()) {
+      throw new IllegalArgumentException(refusal.join());
+    }
   }
 
   /** Waits until the cluster map of every running server meets a condition. */
@@ -189,12 +243,16 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /** The server that leads a group, or 0 if none does. Groups have numbers from 1. */
-  public synchronized int leader(int group) {
+  public int leader(int group) {
     int groups = world.plan().cluster().groups();
     if (group < 1 || group > groups) {
       throw new IllegalArgumentException(
           "groups have the numbers 1 to " + groups + ", there is no " + group);
     }
+    return scheduler.call(() -> findLeader(group));
+  }
+
+  private int findLeader(int group) {
     int leader = 0;
     long newest = -1;
     for (int server = 1; server <= world.size(); server++) {
@@ -219,8 +277,8 @@ public final class SimulatedCluster implements AutoCloseable {
    *
    * @throws IllegalStateException if no server leads within 30 simulated seconds
    */
-  public synchronized void killLeader() {
-    kill(awaitLeader(1));
+  public void killLeader() {
+    scheduler.run(() -> kill(awaitLeader(1)));
   }
 
   private int awaitLeader(int group) {
@@ -236,67 +294,104 @@ public final class SimulatedCluster implements AutoCloseable {
    * A server's process ends at once, as by {@code kill -9}. It stays down until {@link #restart} or
    * {@link #heal}.
    */
-  public synchronized void kill(int server) {
-    breakage.kill(known(server));
+  public void kill(int server) {
+    breakServers("KILLED", breakage::kill, server);
   }
 
   /** Ends a server's process if it runs, and starts it again. */
-  public synchronized void restart(int server) {
-    kill(server);
+  public void restart(int server) {
+    breakServers("RESTARTED", this::reboot, server);
+  }
+
+  private void reboot(int server) {
+    breakage.kill(server);
     breakage.start(server);
   }
 
   /** Restarts every server at the same moment. */
-  public synchronized void restartAll() {
-    everyServer().forEach(this::restart);
+  public void restartAll() {
+    inject("servers", "RESTARTED", () -> everyServer().forEach(this::reboot));
   }
 
   /** All machines lose power: what no disk had synced is gone. Then they start again. */
-  public synchronized void losePower() {
-    everyServer().forEach(breakage::losePower);
-    everyServer().forEach(breakage::start);
+  public void losePower() {
+    inject(
+        "servers",
+        "LOSE POWER",
+        () -> {
+          everyServer().forEach(breakage::losePower);
+          everyServer().forEach(breakage::start);
+        });
   }
 
   /** These servers and all others do not reach each other any more. Clients reach everybody. */
-  public synchronized void partition(int... side) {
-    breakage.partition(Arrays.stream(side).mapToObj(this::known).toList());
+  public void partition(int... side) {
+    List<Integer> servers = Arrays.stream(side).mapToObj(this::known).toList();
+    inject("servers", servers + " PARTITIONED from the others", () -> breakage.partition(servers));
   }
 
   /** No client reaches these servers any more, nor do they reach a client. */
-  public synchronized void partitionClients(int... from) {
-    Arrays.stream(from).map(this::known).forEach(breakage::partitionClients);
+  public void partitionClients(int... from) {
+    breakServers("PARTITIONED from clients", breakage::partitionClients, from);
   }
 
   /** These servers stand still, as in a long garbage collection, and do not notice. */
-  public synchronized void pause(int... paused) {
-    Arrays.stream(paused).map(this::known).forEach(breakage::pause);
+  public void pause(int... paused) {
+    breakServers("PAUSED", breakage::pause, paused);
+  }
+
+  /**
+   * Suspends one client, as a long garbage collection does. It renews no lock, runs no callback,
+   * and calls to it block. The pause begins now, and this method does not wait for its end.
+   */
+  public void pauseClient(ApexClient client, Duration duration) {
+    scheduler.run(() -> known(client).pause(nanos(duration)));
+  }
+
+  /** {@linkplain #pauseClient Pauses} a client just before it sends its next write of a key. */
+  public void pauseClientBeforeWrite(ApexClient client, String key, Duration duration) {
+    scheduler.run(() -> known(client).pauseBeforeWrite(key, nanos(duration)));
+  }
+
+  /** Partitions one client from all servers, from now on. The client keeps running. */
+  public void isolateClient(ApexClient client, Duration duration) {
+    scheduler.run(() -> known(client).isolate(nanos(duration)));
   }
 
   /**
    * Ends all partitions, pauses and losses of answers, and starts every server that is down. From
    * now on nothing goes wrong by itself.
    */
-  public synchronized void heal() {
-    trouble.end();
-    breakage.forget();
-    breakage.repairAllElse();
-    clients.forEach(client -> client.lostAnswers().none());
+  public void heal() {
+    scheduler.run(
+        () -> {
+          trouble.end();
+          breakage.forget();
+          breakage.repairAllElse();
+          clients.forEach(ClientProcess::heal);
+        });
   }
 
   /**
    * Each client loses its next answer, after the request was applied. The client asks again by
    * itself, so the application notices only a delay.
    */
-  public synchronized void loseNextAnswer() {
-    clients.forEach(client -> client.lostAnswers().next());
+  public void loseNextAnswer() {
+    inject(
+        "clients",
+        "LOSE their next answer",
+        () -> clients.forEach(client -> client.lostAnswers().next()));
   }
 
   /**
    * The next write of each client is applied, but ends with {@link
    * io.apexkv.client.UnknownOutcomeException}: the client loses all answers until it gives up.
    */
-  public synchronized void loseAnswersToNextWrite() {
-    clients.forEach(client -> client.lostAnswers().allToNextWrite());
+  public void loseAnswersToNextWrite() {
+    inject(
+        "clients",
+        "LOSE all answers to their next write",
+        () -> clients.forEach(client -> client.lostAnswers().allToNextWrite()));
   }
 
   /** Lets simulated time pass. */
@@ -316,16 +411,16 @@ public final class SimulatedCluster implements AutoCloseable {
    * The test fails as stuck when all its waits together are longer than this simulated time. {@link
    * #advance} does not count. Default: 10 minutes.
    */
-  public synchronized void waitAtMost(Duration duration) {
-    time.waitAtMost(duration);
+  public void waitAtMost(Duration duration) {
+    scheduler.run(() -> time.waitAtMost(duration));
   }
 
   /**
    * The gets, puts, deletes and compare-and-sets by value of all clients so far. Each has one key
    * and no version. {@link #transactions} has the whole history.
    */
-  public synchronized History history() {
-    return chronicle.history();
+  public History history() {
+    return scheduler.call(chronicle::history);
   }
 
   /**
@@ -334,8 +429,16 @@ public final class SimulatedCluster implements AutoCloseable {
    * Those that have certainly failed are left out, and so are scans, watches and stale reads. Keys
    * and values have one character for each byte.
    */
-  public synchronized List<Submission> transactions() {
-    return chronicle.transactions();
+  public List<Submission> transactions() {
+    return scheduler.call(chronicle::transactions);
+  }
+
+  /**
+   * The last faults, the operations around them, and the last operations, as a few lines for a
+   * failure message. Clients have numbers from 1, in the order of their creation.
+   */
+  public String timeline() {
+    return scheduler.call(events::excerpt);
   }
 
   /**
@@ -352,9 +455,12 @@ public final class SimulatedCluster implements AutoCloseable {
   /**
    * @param isGuided false leaves everything to the search
    */
-  synchronized void verify(StrictlySerializable serializable, boolean isGuided) {
-    time.requireNoFailure();
-    chronicle.verify(serializable, isGuided);
+  void verify(StrictlySerializable serializable, boolean isGuided) {
+    scheduler.run(
+        () -> {
+          time.requireNoFailure();
+          chronicle.verify(serializable, isGuided);
+        });
   }
 
   /** A page for the browser that shows servers, faults, messages and clients on one time line. */
@@ -362,21 +468,72 @@ public final class SimulatedCluster implements AutoCloseable {
     return page(new Origin(title, "", ""), message);
   }
 
-  synchronized String page(Origin origin, String message) {
-    return TestPage.of(world, chronicle.history(), recorder, origin, message);
+  String page(Origin origin, String message) {
+    scheduler.run(() -> recorder.explain(events.notes()));
+    return scheduler.call(() -> TestPage.of(world, chronicle.history(), recorder, origin, message));
   }
 
-  /** Ends every client. */
+  /** Ends every task and client. */
   @Override
-  public synchronized void close() {
-    clients.forEach(SimulatedClient::close);
+  public void close() {
+    scheduler.run(
+        () -> {
+          spawned.cancelAll();
+          clients.forEach(ClientProcess::close);
+          scheduler.stopAll();
+        });
   }
 
-  /** A client is about to ask something; returns the completion to submit with it. */
-  Completion asked(int client, ClientRequest request, Completion completion) {
+  /** Sends a client's request, with its faults, and records it. */
+  void send(ClientProcess client, ClientRequest request, Completion completion) {
     time.requireNoFailure();
-    trouble.mayStrike(clients.get(client).lostAnswers(), request.isWrite());
-    return standIn.asked(chronicle.noted(client, request, completion));
+    Operation operation = Operation.of(request);
+    trouble.beforeRequest(client, operation);
+    Completion noted =
+        standIn.asked(
+            chronicle.noted(
+                client.number(),
+                request,
+                outcome -> {
+                  narrator.completed(client, operation, outcome);
+                  completion.completed(outcome);
+                }));
+    client.submit(operation, noted, () -> narrator.sent(client, operation));
+    trouble.afterRequest(client, operation);
+  }
+
+  void granted(ClientProcess client, Lock lock) {
+    scheduler.run(
+        () -> {
+          narrator.granted(client, lock);
+          trouble.afterGrant(client);
+        });
+  }
+
+  void breakServers(String what, IntConsumer action, int... servers) {
+    for (int server : servers) {
+      inject("server " + known(server), what, () -> action.accept(server));
+    }
+  }
+
+  private void inject(String who, String what, Runnable fault) {
+    scheduler.run(
+        () -> {
+          events.fault(who, what);
+          fault.run();
+        });
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
+  Trouble trouble() {
+    return trouble;
+  }
+
+  Timeline events() {
+    return events;
   }
 
   World world() {
@@ -402,6 +559,21 @@ public final class SimulatedCluster implements AutoCloseable {
 
   private IntStream everyServer() {
     return IntStream.rangeClosed(1, world.size());
+  }
+
+  private static long nanos(Duration duration) {
+    if (duration.isNegative()) {
+      throw new IllegalArgumentException("a fault can't last a negative time: " + duration);
+    }
+    return TimeUnit.NANOSECONDS.convert(duration);
+  }
+
+  private ClientProcess known(ApexClient client) {
+    if (client instanceof SimulatedClient own && clients.contains(own.process())) {
+      return own.process();
+    }
+    throw new IllegalArgumentException(
+        "expected a client that this cluster has created, not a fenced or wrapped one");
   }
 
   private int known(int server) {

@@ -6,6 +6,7 @@ import io.apexkv.sim.event.EventQueue;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -21,7 +22,7 @@ final class SimulatedTime {
   /** A thread that ignores so many interrupts in a row will not stop by itself. */
   private static final int MOST_INTERRUPTS = 100;
 
-  private final Object lock;
+  private final Scheduler scheduler;
   private final EventQueue queue;
   private Duration patience = Duration.ofMinutes(10);
   private long waitedNanos;
@@ -29,11 +30,11 @@ final class SimulatedTime {
   private boolean isInEvent;
   private final ArrayDeque<Runnable> listeners = new ArrayDeque<>();
   private boolean isInListener;
+  private boolean listenersAreTasks;
   private @Nullable AssertionError failure;
 
-  /** The lock guards the whole simulation. */
-  SimulatedTime(Object lock, EventQueue queue) {
-    this.lock = lock;
+  SimulatedTime(Scheduler scheduler, EventQueue queue) {
+    this.scheduler = scheduler;
     this.queue = queue;
   }
 
@@ -42,76 +43,108 @@ final class SimulatedTime {
     patience = time;
   }
 
+  /** Lets the test wait longer before it counts as stuck. */
+  void allowWait(long nanos) {
+    waitedNanos -= nanos;
+  }
+
   /** Runs an action when so much time has passed. */
   void later(long nanos, Runnable action) {
-    synchronized (lock) {
-      queue.at(momentAfter(nanos), Event.of(action));
-    }
+    scheduler.run(() -> queue.at(momentAfter(nanos), Event.of(action)));
+  }
+
+  /** From now on each listener is a task, so that a blocked one holds up no other client. */
+  void runListenersAsTasks() {
+    listenersAreTasks = true;
   }
 
   /**
-   * Runs an application's listener outside any event, so that it may wait for the client. Listeners
-   * run one at a time, on the thread that lets time pass.
+   * Runs an application's listener outside any event, so that it may wait for the client. Unless
+   * they are tasks, listeners run one at a time, on the thread that lets time pass.
    */
-  void runBetweenEvents(Runnable listener) {
-    synchronized (lock) {
-      listeners.add(listener);
-    }
+  void runBetweenEvents(BooleanSupplier mayStart, Runnable listener) {
+    scheduler.run(
+        () -> {
+          if (listenersAreTasks) {
+            scheduler.add("a listener", mayStart, listener);
+          } else {
+            listeners.add(listener);
+          }
+        });
   }
 
   /** Lets time pass. That does not count as waiting. */
   void advance(Duration time) {
-    synchronized (lock) {
-      long until = momentAfter(TimeUnit.NANOSECONDS.convert(time));
-      boolean goesOn = true;
-      while (goesOn) {
-        goesOn = step(until);
-      }
+    long nanos = TimeUnit.NANOSECONDS.convert(time);
+    if (scheduler.currentTask() != null) {
+      waitFor(() -> false, nanos);
+      return;
     }
+    scheduler.run(
+        () -> {
+          long until = momentAfter(nanos);
+          boolean goesOn = true;
+          while (goesOn) {
+            goesOn = step(until);
+          }
+        });
   }
 
   /** Lets time pass until something is done, or the timeout. Other threads may ask in between. */
   void waitFor(BooleanSupplier isDone, long timeoutNanos) {
     long until = momentAfter(timeoutNanos);
-    while (true) {
-      synchronized (lock) {
-        if (isDone.getAsBoolean()) {
-          return;
-        }
-        long before = queue.nowNanos();
-        boolean goesOn = step(until);
-        waitedNanos += queue.nowNanos() - before;
-        if (waitedNanos > TimeUnit.NANOSECONDS.convert(patience)) {
-          throw fail(
-              "The test is stuck: it has waited for "
-                  + patience.toSeconds()
-                  + " simulated seconds. Look for a lock that nobody releases, or an endless retry."
-                  + " If it must wait longer, call cluster.waitAtMost(time).",
-              null);
-        }
-        if (!goesOn) {
-          return;
-        }
+    TaskThread task = scheduler.currentTask();
+    if (task == null) {
+      boolean goesOn = true;
+      while (goesOn) {
+        goesOn = scheduler.call(() -> !isDone.getAsBoolean() && waitOneStep(until));
       }
+    } else if (!isDone.getAsBoolean()) {
+      AtomicBoolean hasTimedOut = new AtomicBoolean();
+      if (timeoutNanos != NO_TIMEOUT) {
+        later(timeoutNanos, () -> hasTimedOut.set(true));
+      }
+      task.await(() -> hasTimedOut.get() || isDone.getAsBoolean());
     }
+  }
+
+  private boolean waitOneStep(long untilNanos) {
+    long before = queue.nowNanos();
+    boolean goesOn = step(untilNanos);
+    waitedNanos += queue.nowNanos() - before;
+    if (waitedNanos > TimeUnit.NANOSECONDS.convert(patience)) {
+      throw fail(
+          "The test is stuck: it has waited for "
+              + patience.toSeconds()
+              + " simulated seconds. Look for a lock that nobody releases, or an endless retry."
+              + " If it must wait longer, call cluster.waitAtMost(time).",
+          null);
+    }
+    return goesOn;
   }
 
   /** The same, but an interrupt ends it. */
   void waitInterruptiblyFor(BooleanSupplier isDone, long timeoutNanos) throws InterruptedException {
-    waitFor(() -> isDone.getAsBoolean() || Thread.currentThread().isInterrupted(), timeoutNanos);
-    synchronized (lock) {
-      if (!isDone.getAsBoolean() && Thread.interrupted()) {
-        if (++interrupts > MOST_INTERRUPTS) {
-          throw fail("The test is stuck: it was interrupted, but its code tries again.", null);
-        }
-        throw new InterruptedException();
-      }
+    TaskThread task = scheduler.currentTask();
+    BooleanSupplier isInterrupted =
+        task == null ? Thread.currentThread()::isInterrupted : task::isInterrupted;
+    waitFor(() -> isDone.getAsBoolean() || isInterrupted.getAsBoolean(), timeoutNanos);
+    if (scheduler.call(() -> !isDone.getAsBoolean() && takeInterrupt())) {
+      throw new InterruptedException();
     }
+  }
+
+  private boolean takeInterrupt() {
+    boolean isInterrupted = Thread.interrupted();
+    if (isInterrupted && ++interrupts > MOST_INTERRUPTS) {
+      throw fail("The test is stuck: it was interrupted, but its code tries again.", null);
+    }
+    return isInterrupted;
   }
 
   /** Whether this thread runs a callback. In production that is the client's own thread. */
   boolean isInCallback() {
-    return Thread.holdsLock(lock) && isInEvent;
+    return scheduler.holdsLock() && isInEvent;
   }
 
   /** Refuses to wait in a callback, as the production client does. */
@@ -131,9 +164,8 @@ final class SimulatedTime {
 
   /** Why a test has thrown: after a failure here, it may have seen only that its client ended. */
   Throwable reasonFor(Throwable thrown) {
-    synchronized (lock) {
-      return failure == null || thrown instanceof AssertionError ? thrown : failure;
-    }
+    return scheduler.call(
+        () -> failure == null || thrown instanceof AssertionError ? thrown : failure);
   }
 
   private boolean step(long untilNanos) {
@@ -149,6 +181,10 @@ final class SimulatedTime {
       return queue.nowNanos() <= untilNanos;
     }
     interrupts = 0;
+    if (runTask()) {
+      requireNoFailure();
+      return true;
+    }
     isInEvent = true;
     try {
       return queue.stepUntil(untilNanos);
@@ -159,14 +195,22 @@ final class SimulatedTime {
     }
   }
 
-  private AssertionError fail(String message, @Nullable Throwable cause) {
-    failure = new AssertionError(message, cause);
+  private boolean runTask() {
+    try {
+      return scheduler.runNext();
+    } catch (AssertionError stuck) {
+      throw fail(String.valueOf(stuck.getMessage()), null);
+    }
+  }
+
+  /** Fails the test, and returns its first failure. */
+  AssertionError fail(String message, @Nullable Throwable cause) {
+    failure = failure == null ? new AssertionError(message, cause) : failure;
     return failure;
   }
 
   private long momentAfter(long nanos) {
-    synchronized (lock) {
-      return queue.nowNanos() + Math.clamp(nanos, 0, Long.MAX_VALUE - queue.nowNanos());
-    }
+    long nowNanos = scheduler.call(queue::nowNanos);
+    return nowNanos + Math.clamp(nanos, 0, Long.MAX_VALUE - nowNanos);
   }
 }

@@ -53,6 +53,10 @@ final class StandIn {
 
   /** Sends a request under the cluster's lock: now, or when the current event is over. */
   void send(Runnable send, Completion completion) {
+    if (cluster.scheduler().currentTask() != null) {
+      cluster.scheduler().run(send);
+      return;
+    }
     synchronized (this) {
       if (isInMonitorTurn && !Thread.holdsLock(cluster)) {
         left.add(new Left(send, completion));
@@ -73,18 +77,29 @@ final class StandIn {
 
   /** A request begins, under the cluster's lock; returns the completion to submit with it. */
   Completion asked(Completion completion) {
+    began();
+    return outcome -> {
+      ended();
+      completion.completed(outcome);
+    };
+  }
+
+  /** A request or a task begins, under the cluster's lock. */
+  void began() {
     underWay++;
-    if (!time.isInCallback() && !Thread.currentThread().equals(looker)) {
+    if (Thread.holdsLock(cluster)
+        && !time.isInCallback()
+        && !Thread.currentThread().equals(looker)) {
       asker = Thread.currentThread();
       sleepyLooks = 0;
     }
     if (looker == null) {
       looker = Thread.ofVirtual().name("apexkv-time").start(this::look);
     }
-    return outcome -> {
-      underWay--;
-      completion.completed(outcome);
-    };
+  }
+
+  void ended() {
+    underWay--;
   }
 
   private void look() {

@@ -1,45 +1,42 @@
 package io.apexkv.junit;
 
+import io.apexkv.junit.SeededFault.Trigger;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Event;
-import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.world.World;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /**
- * What goes wrong by itself. Each request of a client may bring one fault, which strikes while the
- * request is under way and is healed after a while: mostly soon, sometimes much later than a client
- * waits. Such a fault seldom falls between a write and its answer, so another one aims there.
+ * What goes wrong by itself. Each operation of a client may trigger faults, which {@link
+ * FaultDraws} chooses, or which an earlier run has recorded. At most one fault of servers and one
+ * of a client are active at a time.
  */
 final class Trouble {
-
-  private static final long MILLI = 1_000_000L;
-
-  /** One request in so many brings a fault. */
-  private static final int RARITY = 4;
-
-  /** One write in so many is applied and loses all its answers. */
-  private static final int UNKNOWN_RARITY = 64;
-
-  /** Faults begin so soon after a request; an answer takes about a millisecond. */
-  private static final long BEGINS_WITHIN_NANOS = 2 * MILLI;
-
-  private static final long SHORT_NANOS = 400 * MILLI;
-  private static final long LONG_NANOS = 45_000 * MILLI;
 
   private final SimulatedCluster cluster;
   private final World world;
   private final Breakage ofTest;
   private final Breakage own;
-  private int requests;
+  private final FaultDraws draws;
+  private final Map<String, Integer> occurrences = new HashMap<>();
+  private final List<SeededFault> injected = new ArrayList<>();
+  private @Nullable List<SeededFault> recorded;
+  private long clientFaultEndNanos;
   private boolean isStriking;
   private boolean isOver;
 
-  Trouble(SimulatedCluster cluster, World world, Breakage ofTest, Faults faults) {
+  Trouble(SimulatedCluster cluster, Breakage ofTest, Faults faults, FaultDraws draws) {
     this.cluster = cluster;
-    this.world = world;
+    this.world = cluster.world();
     this.ofTest = ofTest;
     this.own = new Breakage(world);
     this.isOver = faults == Faults.NONE;
+    this.draws = draws;
   }
 
   /** Nothing goes wrong by itself any more. */
@@ -47,67 +44,127 @@ final class Trouble {
     isOver = true;
   }
 
-  /** A client asks something. */
-  void mayStrike(LostAnswers answers, boolean isWrite) {
-    requests++;
-    if (!isOver && isWrite && luck(UNKNOWN_RARITY, 5) == 0) {
-      answers.allToNextWrite();
-    }
-    if (isOver || isStriking || luck(RARITY, 0) != 0) {
+  /** Injects only these faults, instead of drawing any. */
+  void replay(List<SeededFault> faults) {
+    recorded = faults;
+  }
+
+  List<SeededFault> injected() {
+    return List.copyOf(injected);
+  }
+
+  void beforeRequest(ClientProcess client, Operation operation) {
+    mayStrike(client, operation.shape(), at -> draws.beforeRequest(at, operation));
+  }
+
+  void afterRequest(ClientProcess client, Operation operation) {
+    mayStrike(client, "after " + operation.shape(), draws::afterRequest);
+  }
+
+  void beforeWatch(ClientProcess client) {
+    mayStrike(client, "watch", draws::atCriticalMoment);
+  }
+
+  void afterGrant(ClientProcess client) {
+    mayStrike(client, "grant", draws::atCriticalMoment);
+  }
+
+  private void mayStrike(
+      ClientProcess client, String moment, Function<Trigger, List<SeededFault>> draw) {
+    if (isOver) {
       return;
     }
+    int occurrence = occurrences.merge(client.number() + moment, 1, Integer::sum);
+    Trigger trigger = new Trigger(client.number(), moment, occurrence);
+    for (SeededFault fault : recorded == null ? draw.apply(trigger) : recorded) {
+      if (fault.trigger().equals(trigger) && inject(fault, client)) {
+        injected.add(fault);
+      }
+    }
+  }
+
+  private boolean inject(SeededFault fault, ClientProcess client) {
+    return switch (fault.kind()) {
+      case UNKNOWN_OUTCOME -> {
+        cluster.events().fault(client.name(), "LOSES all answers to its next write");
+        client.lostAnswers().allToNextWrite();
+        yield true;
+      }
+      case PAUSE_CLIENT -> strikeClient(fault, () -> client.pause(fault.nanos()));
+      case ISOLATE_CLIENT -> strikeClient(fault, () -> client.isolate(fault.nanos()));
+      default -> strikeServersSoon(fault);
+    };
+  }
+
+  private boolean strikeClient(SeededFault fault, Runnable strike) {
+    if (world.nowNanos() <= clientFaultEndNanos) {
+      return false;
+    }
+    clientFaultEndNanos = world.nowNanos() + fault.nanos();
+    cluster.time().allowWait(fault.nanos());
+    strike.run();
+    return true;
+  }
+
+  private boolean strikeServersSoon(SeededFault fault) {
+    if (isStriking) {
+      return false;
+    }
     isStriking = true;
-    int kind = (int) luck(8, 1);
-    int group = 1 + (int) luck(world.plan().cluster().groups(), 6);
-    boolean isLong = luck(4, 2) == 0;
-    long nanos = 1 + luck(isLong ? LONG_NANOS : SHORT_NANOS, 3);
     after(
-        luck(BEGINS_WITHIN_NANOS, 4),
+        fault.delayNanos(),
         () -> {
           if (!isOver) {
-            strike(kind, group);
+            strike(fault);
           }
         });
     after(
-        BEGINS_WITHIN_NANOS + nanos,
+        FaultDraws.MAX_DELAY_NANOS + fault.nanos(),
         () -> {
           isStriking = false;
           if (!isOver) {
             repair();
           }
         });
+    return true;
   }
 
-  private void strike(int kind, int group) {
-    int leader = Math.max(1, cluster.leader(group));
+  private void strike(SeededFault fault) {
+    int leader = Math.max(1, cluster.leader(fault.group()));
     int next = 1 + leader % cluster.servers();
-    switch (kind) {
-      case 0 -> cluster.loseNextAnswer();
-      case 1 -> own.kill(leader);
-      case 2 -> own.pause(leader);
-      case 3 -> own.partition(List.of(leader));
-      case 4 -> {
-        own.partition(List.of(leader));
-        own.partitionClients(next);
+    switch (fault.kind()) {
+      case LOSE_ANSWER -> cluster.loseNextAnswer();
+      case KILL_LEADER -> strike(fault, "KILLED", own::kill, leader);
+      case PAUSE_LEADER -> strike(fault, "PAUSED", own::pause, leader);
+      case PARTITION_LEADER -> strike(fault, "PARTITIONED", this::partition, leader);
+      case PARTITION_LEADER_AND_CLIENTS -> {
+        strike(fault, "PARTITIONED", this::partition, leader);
+        strike(fault, "PARTITIONED from clients", own::partitionClients, next);
       }
-      case 5 -> {
+      case LOSE_POWER -> {
+        cluster.events().fault("servers", "LOSE POWER");
         for (int server = 1; server <= cluster.servers(); server++) {
           own.losePower(server);
         }
         repair();
       }
-      case 6 -> List.of(leader, next).forEach(own::pause);
-      default -> List.of(leader, next).forEach(own::kill);
+      case PAUSE_TWO -> strike(fault, "PAUSED", own::pause, leader, next);
+      case KILL_TWO -> strike(fault, "KILLED", own::kill, leader, next);
+      default -> throw new IllegalArgumentException("no fault of servers: " + fault);
     }
+  }
+
+  private void strike(SeededFault fault, String what, IntConsumer action, int... servers) {
+    cluster.breakServers(what + " for " + Timeline.seconds(fault.nanos()), action, servers);
+  }
+
+  private void partition(int server) {
+    own.partition(List.of(server));
   }
 
   private void repair() {
     own.forget();
     ofTest.repairAllElse();
-  }
-
-  private long luck(long bound, int which) {
-    return world.luck().below(bound, Purpose.FAULT, requests, which, -1);
   }
 
   private void after(long nanos, Runnable action) {

@@ -29,6 +29,16 @@ enum WaitState {
         .orElse(NOT);
   }
 
+  /** Classifies a virtual thread. One that waits to enter a monitor is {@link #AT_MONITOR} too. */
+  static WaitState ofTask(Thread thread) {
+    if (thread.getState() == Thread.State.BLOCKED) {
+      return AT_MONITOR;
+    }
+    // An unparked thread keeps its blocker until it runs.
+    WaitState state = isWaiting(thread) ? of(thread) : NOT;
+    return isWaiting(thread) ? state : NOT;
+  }
+
   private static WaitState of(String method) {
     return switch (method) {
       case "java.lang.Object.wait" -> AT_MONITOR;

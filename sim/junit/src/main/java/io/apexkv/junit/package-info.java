@@ -8,6 +8,7 @@
  *       works without JUnit.
  *   <li>{@link io.apexkv.junit.Faults}: faults that happen by themselves, differently for each
  *       seed.
+ *   <li>{@link io.apexkv.junit.Task}: blocking code that runs beside the test, in a seeded order.
  * </ul>
  */
 package io.apexkv.junit;

@@ -37,7 +37,7 @@ class GuideTest {
   @Test
   void itsCodeIsWhatRunsHere() {
     int fragments = 0;
-    for (String file : List.of("Purse.java", "PurseTest.java")) {
+    for (String file : List.of("Invoices.java", "InvoicesExample.java")) {
       String code = read(Path.of("src", "test", "java", "io", "apexkv", "junit", file));
       Matcher fragment = FRAGMENT.matcher(code);
       while (fragment.find()) {
@@ -47,14 +47,6 @@ class GuideTest {
       }
     }
     assertEquals(3, fragments);
-  }
-
-  @Test
-  void itsFirstTestRunsHere() {
-    String code = read(Path.of("src", "test", "java", "io", "apexkv", "junit", "FirstTest.java"));
-    String shown = code.substring(code.indexOf("class FirstTest"));
-    assertTrue(GUIDE.contains("\n" + shown + "```"), shown);
-    assertEquals(1, testsOf(FirstTest.class).succeeded().count());
   }
 
   /** An old Surefire finds no test, and the build succeeds all the same. */
@@ -74,36 +66,28 @@ class GuideTest {
   }
 
   @Test
-  void theOrdinaryRetryDoublesAndLosesMoneyAsTheGuideShows() {
-    List<String> failures = failuresOf(PurseTest.Ordinary.class);
-    for (String sum : List.of("<110>", "<90>")) {
-      List<String> found = failures.stream().filter(each -> each.contains(sum)).toList();
-      assertTrue(found.size() >= 3, sum + " in several seeds: " + failures);
-      assertTrue(
-          GUIDE.contains("\n\n" + found.getFirst().indent(4) + "\n"),
-          failures.size() + " failures; " + found.getFirst());
-    }
-    String count = failures.size() + " failures";
-    assertTrue(GUIDE.contains("It fails for " + failures.size() + " seeds."), count);
-    assertTrue(GUIDE.contains("`Tests run: 101, Failures: " + failures.size() + "`"), count);
-  }
-
-  @Test
-  void theCarefulOneCountsEveryPaymentOnce() {
-    assertEquals(100, testsOf(PurseTest.Careful.class).succeeded().count());
+  void theUnfencedWriteFailsAsTheGuideShows() {
+    List<String> failures = failuresOf(InvoicesExample.class);
+    String shrunk =
+        failures.stream().filter(each -> each.contains("Faults needed")).findAny().orElseThrow();
+    assertTrue(GUIDE.contains("\n\n" + shrunk.indent(4) + "\n"), shrunk);
+    assertTrue(failures.stream().anyMatch(each -> each.startsWith("expected: <2> but was: <1>")));
   }
 
   @Test
   void aFailedTestWritesItsPage(@TempDir Path folder) throws IOException {
     EngineTestKit.engine("junit-jupiter")
-        .selectors(selectClass(PurseTest.Ordinary.class))
+        .selectors(selectClass(InvoicesExample.class))
         .configurationParameter(ApexTestExtension.PAGES, folder.toString())
         .execute();
     try (Stream<Path> pages = Files.list(folder)) {
-      Path page = pages.findAny().orElseThrow();
-      assertTrue(page.getFileName().toString().startsWith("Ordinary.everyPaymentCountsOnce-"));
+      Path page =
+          pages.filter(each -> each.toString().contains("-shrunk-")).findAny().orElseThrow();
+      assertTrue(
+          page.getFileName().toString().startsWith("InvoicesExample.noNumberIsIssuedTwice-"));
       assertTrue(read(page).contains("but was: "));
-      assertTrue(read(page).contains("\"keys\":[\"alice\"]"), "keys have their names");
+      assertTrue(read(page).contains("\"keys\":[\"\\\"{invoice}:last"), "keys have their names");
+      assertTrue(read(page).contains(": PAUSED for "));
       assertTrue(read(page).contains("\"replay\":\"@ApexTest(seed = "));
     }
   }

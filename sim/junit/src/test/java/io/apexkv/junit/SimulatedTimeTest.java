@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.junit.catalog.Retries;
 import io.apexkv.sim.world.Violation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -129,7 +130,7 @@ class SimulatedTimeTest {
     Thread.currentThread().interrupt();
     assertThrows(InterruptedException.class, () -> client.getAsync("k").get());
     Thread.currentThread().interrupt();
-    assertFails("interrupted", () -> new Purse(client, "alice").receive(10, "first"));
+    assertFails("interrupted", () -> Retries.run(() -> client.get("alice")));
   }
 
   @Test
@@ -139,7 +140,7 @@ class SimulatedTimeTest {
     client.put("advance", "does not count");
     cluster.kill(1);
     cluster.kill(2);
-    assertFails("waited for 20 ", () -> new Purse(client, "alice").receive(10, "first"));
+    assertFails("waited for 20 ", () -> Retries.run(() -> client.get("alice")));
   }
 
   @Test

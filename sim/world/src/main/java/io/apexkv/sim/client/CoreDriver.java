@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import java.util.function.ObjLongConsumer;
 
@@ -43,6 +44,7 @@ public final class CoreDriver implements ClientPort, Transport {
   private long wakeAtNanos = Long.MAX_VALUE;
   private boolean losesAnswer;
   private IntPredicate isLost = code -> false;
+  private Executor inputs = Runnable::run;
 
   private int substitute;
   private byte @Nullable [] substitutePayload;
@@ -113,6 +115,11 @@ public final class CoreDriver implements ClientPort, Transport {
   /** From now on, a rule decides by its {@link ClientAnswer} code whether an answer is lost. */
   public void loseAnswersIf(IntPredicate rule) {
     isLost = rule;
+  }
+
+  /** From now on, network events and timers reach the core through an executor, which may pause. */
+  public void deliverThrough(Executor executor) {
+    inputs = executor;
   }
 
   /** From now on, this request goes in the place of each TXN. The core cannot make it. */
@@ -187,6 +194,20 @@ public final class CoreDriver implements ClientPort, Transport {
 
   @Override
   public void connected(ClientConnection connection) {
+    inputs.execute(() -> onConnected(connection));
+  }
+
+  @Override
+  public void disconnected(ClientConnection connection) {
+    inputs.execute(() -> onDisconnected(connection));
+  }
+
+  @Override
+  public void received(ClientConnection connection, byte[] frame) {
+    inputs.execute(() -> onFrame(connection, frame));
+  }
+
+  private void onConnected(ClientConnection connection) {
     long number = numberOf(connection);
     if (number >= 0) {
       core.onConnected(world.nowNanos(), number);
@@ -194,8 +215,7 @@ public final class CoreDriver implements ClientPort, Transport {
     }
   }
 
-  @Override
-  public void disconnected(ClientConnection connection) {
+  private void onDisconnected(ClientConnection connection) {
     long number = numberOf(connection);
     if (number >= 0) {
       connections.remove(number);
@@ -204,14 +224,13 @@ public final class CoreDriver implements ClientPort, Transport {
     }
   }
 
-  @Override
-  public void received(ClientConnection connection, byte[] frame) {
+  private void onFrame(ClientConnection connection, byte[] frame) {
     long number = numberOf(connection);
     if ((losesAnswer && isOperations(frame))
         || (number >= 0 && isLost.test(ClientFrame.command(ByteBuffer.wrap(frame), 0)))) {
       losesAnswer = false;
       world.clients().closeFromClient(connection);
-      disconnected(connection);
+      onDisconnected(connection);
     } else if (number >= 0) {
       sessions.received(ByteBuffer.wrap(frame), world.calendar().latestNanos());
       readsChanges = ClientFrame.command(ByteBuffer.wrap(frame), 0) == ClientAnswer.CHANGES;
@@ -263,18 +282,15 @@ public final class CoreDriver implements ClientPort, Transport {
       return;
     }
     wakeAtNanos = deadline;
-    world
-        .queue()
-        .at(
-            deadline,
-            Event.of(
-                () -> {
-                  if (wakeAtNanos == deadline) {
-                    wakeAtNanos = Long.MAX_VALUE;
-                    core.onTime(world.nowNanos());
-                    watches.onTime(world.nowNanos());
-                    awaitTime();
-                  }
-                }));
+    world.queue().at(deadline, Event.of(() -> inputs.execute(() -> onTime(deadline))));
+  }
+
+  private void onTime(long deadline) {
+    if (wakeAtNanos == deadline) {
+      wakeAtNanos = Long.MAX_VALUE;
+      core.onTime(world.nowNanos());
+      watches.onTime(world.nowNanos());
+      awaitTime();
+    }
   }
 }

@@ -42,6 +42,12 @@ public final class RunRecorder implements Watcher {
     }
   }
 
+  /** One line of a story that the run's owner tells. */
+  public record Note(long atNanos, boolean isFault, String text) {}
+
+  /** Unless empty, it replaces the story about Raft. */
+  List<Note> story = List.of();
+
   /** (time, node, group, state, term): a replica changed. */
   final Rows states = new Rows(5);
 
@@ -107,6 +113,11 @@ public final class RunRecorder implements Watcher {
   /** Nothing has happened; with a log, the run is one of guests. */
   public RunRecorder(@Nullable GuestLog guest) {
     this.guest = guest;
+  }
+
+  /** Lets the page explain a failure with these lines. */
+  public void explain(List<Note> notes) {
+    story = notes;
   }
 
   @Override

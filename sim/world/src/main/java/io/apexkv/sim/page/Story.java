@@ -60,6 +60,12 @@ final class Story {
       return List.of();
     }
     Story story = new Story(result, recorder, history, focus);
+    if (!recorder.story.isEmpty()) {
+      recorder.story.forEach(
+          note -> story.add(note.atNanos(), note.isFault() ? "fault" : "client", 0, note.text()));
+      story.sentences.add(story.ending(failure));
+      return story.sentences;
+    }
     story.faults();
     story.deaths();
     List<Sentence> told = new ArrayList<>();

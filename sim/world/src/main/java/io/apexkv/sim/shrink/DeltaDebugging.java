@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * the paper, it only tries what is left without a part. A part alone fails too rarely to be worth a
  * run.
  */
-final class DeltaDebugging {
+public final class DeltaDebugging {
 
   private DeltaDebugging() {}
 
@@ -20,7 +20,7 @@ final class DeltaDebugging {
    *
    * @param enough whether a part of the items is
    */
-  static <T> List<T> minimise(List<T> items, Predicate<List<T>> enough) {
+  public static <T> List<T> minimise(List<T> items, Predicate<List<T>> enough) {
     List<T> kept = new ArrayList<>(items);
     for (int size = kept.size(); size > 0; size = Math.min(size / 2, kept.size())) {
       for (int end = kept.size(); end > 0; end -= size) {

@@ -66,6 +66,17 @@ public final class Operator {
     cuts.add(new Cut(from, to));
   }
 
+  /** Partitions a client from all nodes. Only the returned action ends that, not {@link #heal}. */
+  public Runnable isolateClient(int client) {
+    List<Cut> own = new ArrayList<>();
+    for (int node = 1; node <= world.size(); node++) {
+      own.add(new Cut(Reach.client(client), Reach.node(node)));
+      own.add(new Cut(Reach.node(node), Reach.client(client)));
+    }
+    own.forEach(cut -> reach.cut(cut.from, cut.to));
+    return () -> own.forEach(cut -> reach.mend(cut.from, cut.to));
+  }
+
   /** Takes back all cuts. */
   public void heal() {
     for (Cut cut : cuts) {
