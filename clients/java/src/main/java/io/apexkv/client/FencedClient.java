@@ -104,7 +104,7 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
-  long nanoTime() {
+  protected long nanoTime() {
     return client.nanoTime();
   }
 

@@ -112,7 +112,7 @@ final class SocketClient extends AbstractApexClient {
   }
 
   @Override
-  long nanoTime() {
+  protected long nanoTime() {
     return System.nanoTime();
   }
 
