@@ -72,9 +72,7 @@
               <filters>
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
-                  <excludeDefaults>false</excludeDefaults>
-                  <includes>org/bouncycastle/LICENSE.class</includes>
-                  <excludes>META-INF/**,**/*.properties</excludes>
+                  <excludes>META-INF/*/*/**,META-INF/BC*,META-INF/MANIFEST.MF,**/*.properties</excludes>
                 </filter>
                 <filter>
                   <artifact>io.apexkv:*</artifact>
@@ -88,6 +86,11 @@
                 </filter>
               </filters>
               <relocations>
+                <relocation>
+                  <pattern>META-INF/LICENSE.md</pattern>
+                  <shadedPattern>META-INF/LICENSE-bouncycastle.md</shadedPattern>
+                  <rawString>true</rawString>
+                </relocation>
                 <relocation>
                   <pattern>org.bouncycastle</pattern>
                   <shadedPattern>io.apexkv.embedded.bouncycastle</shadedPattern>
