@@ -101,6 +101,7 @@ final class Chronicle {
       return completion; // it has no place in a linearizable history
     }
     int number = transactions.invoked(meaning);
+    request.observeLateSuccess(result -> transactions.ended(number, result));
     Completion told =
         outcome -> {
           transactions.ended(number, outcome);
