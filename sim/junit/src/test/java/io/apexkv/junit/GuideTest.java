@@ -37,8 +37,13 @@ class GuideTest {
   @Test
   void itsCodeIsWhatRunsHere() {
     int fragments = 0;
-    for (String file : List.of("Invoices.java", "InvoicesExample.java")) {
-      String code = read(Path.of("src", "test", "java", "io", "apexkv", "junit", file));
+    String own = "src/test/java/io/apexkv/junit/";
+    for (String file :
+        List.of(
+            own + "Invoices.java",
+            own + "InvoicesExample.java",
+            "../spring/src/test/java/io/apexkv/spring/SpringBeanTest.java")) {
+      String code = read(Path.of(file));
       Matcher fragment = FRAGMENT.matcher(code);
       while (fragment.find()) {
         String shown = fragment.group(1).stripTrailing().stripIndent();
@@ -46,7 +51,7 @@ class GuideTest {
         fragments++;
       }
     }
-    assertEquals(3, fragments);
+    assertEquals(4, fragments);
   }
 
   /** An old Surefire finds no test, and the build succeeds all the same. */
