@@ -1,5 +1,6 @@
 package io.apexkv.kernel.users;
 
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
@@ -36,12 +37,14 @@ public record ClosedPort(int keyspace) {
     return mark(mark(table, keyspace, CLOSED), 0, PENDING);
   }
 
-  /** Records that {@link #follow} is due once the cluster's level allows it. */
-  public static UserTable followLater(UserTable table, int keyspace) {
-    return mark(table, keyspace, PENDING);
+  /** Follows a keyspace if the cluster's level allows it, and otherwise records that as pending. */
+  public static UserTable follow(UserTable table, int keyspace, int level) {
+    return FeatureGate.CLOSED_PEER_PORT.isOpenAt(level)
+        ? follow(table, keyspace)
+        : mark(table, keyspace, PENDING);
   }
 
-  /** Whether {@link #followLater} was called for a keyspace with authentication. */
+  /** Whether the ports must close for a keyspace once the level allows it. */
   public static boolean isPending(UserTable table, int keyspace) {
     return table.roleNamed(EtcdNames.marker(keyspace, PENDING)) != null;
   }

@@ -114,10 +114,9 @@ final class SnapshotRestore {
           "Put the folder member back, or restore the snapshot again on every member.");
     }
     LOG.info("imports the snapshot in '{}'", directory);
-    boolean closesPort = report.map().allows(FeatureGate.CLOSED_PEER_PORT);
+    int level = report.map().level();
     EtcdCopier.UserWriter users =
-        (id, change) ->
-            changeUsers(closesPort ? table -> ClosedPort.follow(change.apply(table), id) : change);
+        (id, change) -> changeUsers(table -> ClosedPort.follow(change.apply(table), id, level));
     EtcdCopier.Copied copied =
         EtcdCopier.restore(directory, new EtcdCopier.Target(cluster, users, keyspace));
     copied.warnings().forEach(LOG::warn);

@@ -62,22 +62,12 @@ final class EtcdCopyRunner {
     }
     EtcdCopier.Copied copied;
     try (ProgressLine line = new ProgressLine(screen)) {
-      EtcdCopier.UserWriter users =
-          (id, change) -> {
-            List<Integer> live = access.histories().names().stream().map(HistoryName::id).toList();
-            var _ =
-                access
-                    .users()
-                    .change(
-                        table ->
-                            change.apply(
-                                live.contains(id) ? EtcdAuth.withoutDropped(table, live) : table));
-            PeerPortUpdate.closeIfOpen(access, keyspace, id);
-          };
+      boolean ownsPeerPort = infoOf(access).contains("apexkv_etcd_keyspace:" + keyspace + "\r\n");
+      EtcdCopier.UserWriter users = new ImportUserWriter(access, ownsPeerPort);
       HistorySender sender = (request, then) -> access.client().submit(request, then);
       copied = source.load(new EtcdCopier.Target(sender, users, keyspace), progress(line));
     }
-    PeerPortUpdate.run(access, keyspace);
+    
     return summarize(
         copied,
         new Facts().add("imported", copied.keys()).add("leftOut", 0).add("finished", true),
@@ -122,22 +112,27 @@ final class EtcdCopyRunner {
     }
   }
 
-  /** Asks INFO, which needs only the permission 'monitor'. Version 0.2.0 does not report it. */
+  /** Version 0.2.0 does not report it. */
   private static boolean hasAuth(ClusterConnection access, int keyspace) {
+    return Pattern.compile("apexkv_etcd_auth_keyspaces:[\\d,]*\\b" + keyspace + "\\b")
+        .matcher(infoOf(access))
+        .find();
+  }
+
+  /** The nodes' replies to INFO. Silence or a refusal must not pass for "no authentication". */
+  private static String infoOf(ClusterConnection access) {
     String replies =
         String.join(
             "",
             AdminClient.fanOut(
                 access.addresses(), node -> AdminClient.of(node, INFO_TIMEOUT).info()));
-    if (replies.isEmpty()) {
+    if (!replies.contains("redis_version:")) {
       throw new UserMistake(
           ExitCodes.FAILED,
-          "no file was made: no node reports whether the keyspace has authentication.",
-          "Export again.");
+          "nothing was copied: no node reports how etcd's authentication is set up.",
+          "Try again. The command needs the permission 'monitor'.");
     }
-    return Pattern.compile("apexkv_etcd_auth_keyspaces:[\\d,]*\\b" + keyspace + "\\b")
-        .matcher(replies)
-        .find();
+    return replies;
   }
 
   private static EtcdCopier.CopyProgress progress(ProgressLine line) {

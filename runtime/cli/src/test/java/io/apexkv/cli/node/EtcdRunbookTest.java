@@ -112,7 +112,7 @@ class EtcdRunbookTest {
       RoleRow enabled = new RoleRow(EtcdNames.authEnabled(keyspace), List.of());
       NodeConnector.configure(_ -> NodeDialer.PLAIN.asMember());
       // What 'auth enable' writes just before the level rises.
-      users.change(table -> ClosedPort.followLater(table.with(enabled), keyspace));
+      users.change(table -> ClosedPort.follow(table.with(enabled), keyspace, 3));
     } finally {
       NodeConnector.configure(_ -> NodeDialer.PLAIN);
     }

@@ -80,7 +80,7 @@ class ClosedPortTest {
     assertFalse(logIn(closed, "127.0.0.1", "etcd7.root", "pw7").isUnlimited());
     assertEquals(enabled, ClosedPort.follow(closed, 9));
 
-    UserTable pending = ClosedPort.followLater(enabled, 8);
+    UserTable pending = ClosedPort.follow(enabled, 8, 3);
     assertTrue(ClosedPort.isPending(pending, 8));
     assertNull(ClosedPort.of(pending));
     assertEquals(closed, ClosedPort.follow(pending, 8));

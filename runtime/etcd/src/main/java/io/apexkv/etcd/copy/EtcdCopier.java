@@ -47,6 +47,9 @@ public final class EtcdCopier {
      * @throws UserMistake with {@link ExitCodes#WRONG_USE} if the cluster refuses the table
      */
     void change(int keyspace, UnaryOperator<UserTable> change) throws IOException;
+
+    /** Runs once a load has copied all keys, before clients can read any. A restore skips it. */
+    default void beforeOpen(int keyspace) throws IOException {}
   }
 
   /** Hears how far a copy is. */

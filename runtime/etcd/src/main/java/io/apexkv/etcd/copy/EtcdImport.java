@@ -37,6 +37,7 @@ final class EtcdImport {
 
   private final EtcdSource source;
   private final HistorySender cluster;
+  private final EtcdCopier.UserWriter userWriter;
   private final UserImport users;
   private final String name;
   private final EtcdCopier.CopyProgress progress;
@@ -53,7 +54,8 @@ final class EtcdImport {
   EtcdImport(EtcdSource source, EtcdCopier.Target target, EtcdCopier.CopyProgress progress) {
     this.source = source;
     cluster = target.cluster();
-    users = new UserImport(target.users());
+    userWriter = target.users();
+    users = new UserImport(userWriter);
     name = target.keyspace();
     this.progress = progress;
   }
@@ -64,6 +66,7 @@ final class EtcdImport {
       HistoryCalls target = create();
       fill(target, head);
       byte[] changedKey = source.firstChangeAfter(head.revision());
+      userWriter.beforeOpen(target.keyspace());
       mayBeOpen = true;
       try (LeaseKeeper keeper = LeaseKeeper.start(cluster, name)) {
         BlockingKeyspace.<Long>await(then -> target.open(head.revision(), then));

@@ -154,12 +154,9 @@ final class AuthService {
   }
 
   private UserTable withPeerPort(EtcdUsers users) {
-    if (served.local == null || !served.local.closesPeerPort(users.level())) {
-      return users.table();
-    }
-    return FeatureGate.CLOSED_PEER_PORT.isOpenAt(users.level())
-        ? ClosedPort.follow(users.table(), users.keyspace())
-        : ClosedPort.followLater(users.table(), users.keyspace());
+    return served.local != null && served.local.closesPeerPort(users.level())
+        ? ClosedPort.follow(users.table(), users.keyspace(), users.level())
+        : users.table();
   }
 
   private void status(EtcdCall<AuthEnableResponse> call) {

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import io.apexkv.kernel.users.ClosedPort;
 import com.google.protobuf.ByteString;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RangeGrant;
@@ -198,14 +199,16 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
 
   /**
    * Removes the users and roles of dropped keyspaces, which would fill the table. Users with other
-   * roles stay, and so do those with the role root, which may own the closed peer port.
+   * roles stay, and so do the roots that own the closed peer port.
    */
   public static UserTable withoutDropped(UserTable table, List<Integer> liveKeyspaces) {
     Predicate<String> isDropped =
         name ->
             EtcdNames.isStored(name)
                 && liveKeyspaces.stream().noneMatch(id -> viewOf(table, id).owns(name));
-    Predicate<String> isUseless = isDropped.and(role -> !role.endsWith(".root"));
+    ClosedPort port = ClosedPort.of(table);
+    Predicate<String> isUseless =
+        isDropped.and(role -> port == null || !role.equals(EtcdNames.root(port.keyspace())));
     List<UserRow> users = new ArrayList<>(table.users());
     users.removeIf(
         user -> isDropped.test(user.name()) && user.roles().stream().allMatch(isUseless));

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import io.apexkv.kernel.users.ClosedPort;
 import static io.apexkv.kernel.users.Permission.READ;
 import static io.apexkv.kernel.users.Permission.WRITE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -201,8 +202,10 @@ class EtcdAuthTest {
   }
 
   @Test
-  void onlyRootOutlivesADroppedKeyspace() {
-    UserTable both = saved.applyTo(table, 8);
+  void onlyThePeerPortsRootOutlivesADroppedKeyspace() {
+    UserTable both = ClosedPort.follow(saved.applyTo(table, 8), 7);
+    UserTable replaced = EtcdAuth.withoutDropped(ClosedPort.follow(both, 8), List.of(8));
+    assertEquals(List.of(), EtcdAuth.of(replaced, 7).users());
     assertEquals(both, EtcdAuth.withoutDropped(both, List.of(7, 8)));
     UserTable left = EtcdAuth.withoutDropped(both, List.of(8));
     assertEquals(EtcdAuth.of(both, 8), EtcdAuth.of(left, 8));
