@@ -122,9 +122,9 @@ class EtcdCopyEndToEndTest {
     try (LoneEtcd back = new LoneEtcd(place.resolve("back"), file)) {
       assertTrue(before.getKvsList().equals(back.all().getKvsList()), "the keys differ");
       assertEquals(List.of(3000L, 4000L), List.of(back.leaseSeconds(7), back.leaseSeconds(8)));
-      assertEquals(36, back.put("next", 1, 0));
+      assertEquals(37, back.put("next", 1, 0), "the export has added an empty revision");
       back.revoke(7);
-      back.compact(37);
+      back.compact(38);
       assertEquals(3, back.all().getCount());
     }
   }
@@ -144,7 +144,7 @@ class EtcdCopyEndToEndTest {
       assertEquals(last + 1, back.put("next", 1, 0));
       assertEquals(
           List.of("DELETE a 5", "DELETE b 5", "PUT next 6"),
-          back.watch(last).stream()
+          back.watch(last).getEventsList().stream()
               .map(
                   event ->
                       "%s %s %s"
@@ -153,6 +153,21 @@ class EtcdCopyEndToEndTest {
                               event.getKv().getKey().toStringUtf8(),
                               event.getKv().getModRevision()))
               .toList());
+    }
+  }
+
+  @Test
+  void aWatchFromAnImportedRevisionFailsAsCompacted() throws Exception {
+    etcd.delete("first");
+    load("gap").ended(0).printed("revision 3");
+    assertNull(BlockingKeyspace.find(client::submit, "gap").changesAt(3));
+
+    Path file = place.resolve("gap.db");
+    apex("export", "--etcd-snapshot", "--keyspace", "gap", file.toString()).ended(0);
+    try (LoneEtcd back = new LoneEtcd(place.resolve("back"), file)) {
+      long next = back.put("next", 1, 0);
+      assertEquals(4, back.watch(3).getCompactRevision());
+      assertEquals(next, back.watch(4).getEvents(0).getKv().getModRevision());
     }
   }
 

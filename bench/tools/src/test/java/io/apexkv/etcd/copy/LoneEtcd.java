@@ -127,8 +127,8 @@ final class LoneEtcd implements AutoCloseable {
   }
 
   /** The first events of a watch of all keys. */
-  List<Event> watch(long revision) {
-    CompletableFuture<List<Event>> first = new CompletableFuture<>();
+  WatchResponse watch(long revision) {
+    CompletableFuture<WatchResponse> first = new CompletableFuture<>();
     WatchRequest.Builder request = WatchRequest.newBuilder();
     request.getCreateRequestBuilder().setKey(ZERO).setRangeEnd(ZERO).setStartRevision(revision);
     WatchGrpc.newStub(channel)
@@ -137,7 +137,7 @@ final class LoneEtcd implements AutoCloseable {
               @Override
               public void onNext(WatchResponse response) {
                 if (!response.getCreated()) {
-                  first.complete(response.getEventsList());
+                  first.complete(response);
                 }
               }
 

@@ -115,8 +115,8 @@ record BlockingKeyspace(HistoryCalls calls) {
     return seconds;
   }
 
-  /** The changes of one revision, in order. Empty if they are unknown, as after an import. */
-  List<KeyVersion> changesAt(long revision) throws CallFailed {
+  /** The changes of one revision, in order. Null if they are unknown, as after an import. */
+  @Nullable List<KeyVersion> changesAt(long revision) throws CallFailed {
     List<KeyVersion> changes = new ArrayList<>();
     ChangeFeed feed = calls.changes(KeyInterval.all(), revision, false);
     try {
@@ -129,7 +129,9 @@ record BlockingKeyspace(HistoryCalls calls) {
       if (failed.reason != HistoryFailure.Reason.COMPACTED) {
         throw failed;
       }
+      return revision == 1 ? List.of() : null; // the first revision has no changes
     }
+
     changes.removeIf(change -> change.revision() != revision);
     return changes;
   }

@@ -29,7 +29,7 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
       source.read(
           status.revision(),
           version -> {
-            if (version.revision() < status.revision() || lastChanges.isEmpty()) {
+            if (version.revision() < status.revision() || lastChanges == null || lastChanges.isEmpty()) {
               snapshot.add(version);
             }
             if (version.lease() != 0) {
@@ -37,11 +37,12 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
             }
             progress.show("reading keys", snapshot.keys(), status.keys());
           });
-      // etcd permits a watch from its compact revision, so that needs all of its events.
-      for (KeyVersion change : lastChanges) {
+      // etcd permits a watch from its compact revision, so that needs all of its events. If they
+      // are unknown, the file ends with an empty revision, and such a watch fails as compacted.
+      for (KeyVersion change : lastChanges == null ? List.<KeyVersion>of() : lastChanges) {
         snapshot.add(change);
       }
-      snapshot.write(status.revision(), leaseSeconds, auth, progress);
+      snapshot.write(status.revision() + (lastChanges == null ? 1 : 0), leaseSeconds, auth, progress);
       return new EtcdCopier.Copied(
           status.revision(), status.keys(), leaseSeconds.size(), null, warnings(auth));
     }
