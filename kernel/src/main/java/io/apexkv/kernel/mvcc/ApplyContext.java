@@ -103,6 +103,10 @@ final class ApplyContext implements ItemSource {
     return workBytes;
   }
 
+  boolean hasBudget() {
+    return workBytes < budgetBytes;
+  }
+
   /** Pins an item for {@link #get}; false if the step has to wait. */
   boolean pinForRead(MvccKey key) {
     return pin(key, true);

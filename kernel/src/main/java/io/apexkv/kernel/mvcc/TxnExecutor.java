@@ -16,6 +16,7 @@ final class TxnExecutor {
   private final KeyspaceMetadata metadata;
   private final VersionWriter writer;
   private final LeaseRecord lease;
+  private final LeaseGuard guard;
   private final TxnPlanner plan;
   private final StepPrefetcher checkPrefetcher;
   private final StepPrefetcher applyPrefetcher;
@@ -37,6 +38,7 @@ final class TxnExecutor {
     this.metadata = metadata;
     this.writer = writer;
     this.lease = lease;
+    guard = new LeaseGuard(context, metadata);
     plan = new TxnPlanner(context, metadata, context.newPrefetcher(metadata));
     checkPrefetcher = context.newPrefetcher(metadata);
     applyPrefetcher = context.newPrefetcher(metadata);
@@ -44,6 +46,7 @@ final class TxnExecutor {
 
   void begin() {
     plan.begin(metadata.revision);
+    guard.begin();
     checkPrefetcher.reset();
     applyPrefetcher.reset();
     checked = 0;
@@ -56,7 +59,7 @@ final class TxnExecutor {
   boolean resume(RevisionRequest request) {
     ByteRange steps = request.clause().body();
     return plan.resume(steps)
-        && checkPuts(steps, request.owner())
+        && checkPuts(steps, request)
         && (status() != RevisionAnswer.OK || apply(steps));
   }
 
@@ -75,10 +78,10 @@ final class TxnExecutor {
     }
   }
 
-  private boolean checkPuts(ByteRange steps, int owner) {
+  private boolean checkPuts(ByteRange steps, RevisionRequest request) {
     for (; statusOfPuts == RevisionAnswer.OK && checked < plan.size(); checked++) {
       step.setIn(steps, plan.offsetOf(checked));
-      if (step.kind() == RevisionClause.PUT && !checkPut(owner)) {
+      if (step.kind() == RevisionClause.PUT && !checkPut(request)) {
         checkPrefetcher.prefetchSteps(steps, plan.offsetOf(checked));
         return false;
       }
@@ -86,8 +89,13 @@ final class TxnExecutor {
     return true;
   }
 
-  private boolean checkPut(int owner) {
-    if (step.has(RevisionClause.KEEPS_VALUE | RevisionClause.KEEPS_LEASE)) {
+  private boolean checkPut(RevisionRequest request) {
+    if (step.number() != 0 && !guard.check(request.clause(), step.number())) {
+      return false;
+    }
+    statusOfPuts = guard.status();
+
+    if (statusOfPuts == RevisionAnswer.OK && step.has(RevisionClause.KEEPS_VALUE | RevisionClause.KEEPS_LEASE)) {
       if (!writer.find(step.key())) {
         return false;
       }
@@ -96,7 +104,7 @@ final class TxnExecutor {
     }
     if (statusOfPuts == RevisionAnswer.OK
         && step.number() != 0
-        && !lease.load(step.number(), owner)) {
+        && !lease.load(step.number(), request.owner())) {
       statusOfPuts = RevisionAnswer.NO_LEASE;
     }
     return true;

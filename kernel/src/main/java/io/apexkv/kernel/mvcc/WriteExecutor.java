@@ -19,6 +19,7 @@ final class WriteExecutor {
   private final KeyspaceMetadata metadata;
   private final VersionWriter writer;
   private final LeaseRecord lease;
+  private final LeaseGuard guard;
   private final TxnExecutor transaction;
   private final LeaseRevocation revocation;
   private final StepPrefetcher loadPrefetcher;
@@ -34,12 +35,16 @@ final class WriteExecutor {
   private long number;
   private int loadedBytes;
 
+  /** Whether a RENEW or REVOKE has yet to pass its guard. */
+  private boolean isGuarding;
+
   WriteExecutor(
       ApplyContext context, KeyspaceMetadata metadata, VersionWriter writer, LeaseRecord lease) {
     this.context = context;
     this.metadata = metadata;
     this.writer = writer;
     this.lease = lease;
+    guard = new LeaseGuard(context, metadata);
     transaction = new TxnExecutor(context, metadata, writer, lease);
     revocation = new LeaseRevocation(context, metadata, writer, lease);
     loadPrefetcher = context.newPrefetcher(metadata);
@@ -51,6 +56,7 @@ final class WriteExecutor {
     salt = Mix.mix64(version) + logTimeMillis;
     number = 0;
     loadedBytes = 0;
+    isGuarding = false;
     loadPrefetcher.reset();
     RevisionClause clause = request.clause();
     status = clause.kind() == RevisionClause.CREATE ? create(clause) : metadata.admit(request);
@@ -60,6 +66,17 @@ final class WriteExecutor {
 
   /** Returns true when done. */
   boolean resume(RevisionRequest request) {
+    if (isGuarding) {
+      if (!guard.check(request.clause(), lease.id)) {
+        return false;
+      }
+      isGuarding = false;
+      status = guard.status();
+      if (request.clause().kind() == RevisionClause.REVOKE) {
+        revocation.begin(); // not earlier, because it shares the guard's cursor
+      }
+    }
+
     if (status == RevisionAnswer.OK) {
       if (!context.pinForWrite(metadata.key()) || !apply(request)) {
         return false;
@@ -140,9 +157,8 @@ final class WriteExecutor {
       return RevisionAnswer.NO_LEASE;
     }
     number = lease.timeToLiveMillis;
-    if (clause.kind() == RevisionClause.REVOKE) {
-      revocation.begin();
-    }
+    isGuarding = true;
+    guard.begin();
     return RevisionAnswer.OK;
   }
 

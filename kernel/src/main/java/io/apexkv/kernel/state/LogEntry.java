@@ -125,14 +125,17 @@ public final class LogEntry {
         && TxnStep.step(entries, payload) == TxnStep.FUSED) {
       return ClusterLevel.FOUR;
     }
+    boolean isHistory =
+        kind == EntryCodec.COMMAND && operation(entries, payload) == ClientCommand.HISTORY_WRITE;
+    if (isHistory && RevisionRequest.guardsLeases(entries, payload + OPERATION_PARTS)) {
+      return ClusterLevel.FOUR;
+    }
     if (DueKeys.hasHorizon(entries, at)
         || kind == EntryCodec.SALVAGE
         || (EntryCodec.flags(entries, at) & EntryCodec.NEEDS_SYNC) != 0) {
       return ClusterLevel.THREE;
     }
-    if (kind == EntryCodec.COMMAND
-        && operation(entries, payload) == ClientCommand.HISTORY_WRITE
-        && RevisionRequest.needsLevel3(entries, payload + OPERATION_PARTS)) {
+    if (isHistory && RevisionRequest.needsLevel3(entries, payload + OPERATION_PARTS)) {
       return ClusterLevel.THREE;
     }
     if (kind == EntryCodec.JUMP

@@ -23,6 +23,7 @@ public final class RevisionAnswer {
   public static final int NO_LEASE = 8;
   public static final int LEASE_EXISTS = 9;
   public static final int NO_KEY = 10;
+  public static final int LEASE_GUARDED = 11;
 
   public static final int REVISION_AT = 1;
   public static final int COMPACT_REVISION_AT = 9;

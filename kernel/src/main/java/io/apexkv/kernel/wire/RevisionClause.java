@@ -94,6 +94,12 @@ public final class RevisionClause {
   /** Option of TRANSACT: it may have {@link #TALLY} steps and more steps, and needs level 3. */
   public static final int HAS_TALLIES = 8;
 
+  /**
+   * Option of TRANSACT, RENEW and REVOKE: {@code end} holds clauses, and the write fails if a lease
+   * that it uses has a key in one of their ranges. It needs level 4.
+   */
+  public static final int GUARDS_LEASES = 16;
+
   /** The position after all changes of a revision. */
   public static final int WHOLE = Integer.MAX_VALUE;
 

@@ -68,6 +68,11 @@ public final class RevisionRequest {
         || (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.HAS_TALLIES) != 0;
   }
 
+  /** Whether the well-formed payload at an offset has {@link RevisionClause#GUARDS_LEASES}. */
+  public static boolean guardsLeases(ByteBuffer buffer, int offset) {
+    return (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.GUARDS_LEASES) != 0;
+  }
+
   /**
    * Whether the well-formed read at an offset uses the leader's clock: for leases or a long poll.
    */
@@ -113,6 +118,9 @@ public final class RevisionRequest {
             : clause.kind() >= RevisionClause.CREATE && clause.kind() <= RevisionClause.REVOKE;
     maxMvccValueBytes = maxMvccValueBytes(maxValueBytes);
     String problem = problemOfFields(clause, isKnown);
+    if (problem == null && clause.has(RevisionClause.GUARDS_LEASES)) {
+      problem = problemOfGuard();
+    }
     return problem == null ? problemOfKind() : problem;
   }
 
@@ -140,15 +148,28 @@ public final class RevisionRequest {
   /** A bound may be one byte longer than a key, so that it can be any key's immediate successor. */
   private static @Nullable String problemOfFields(RevisionClause of, boolean isKnown) {
     int options =
-        ALL_OPTIONS | (of.kind() == RevisionClause.TRANSACT ? RevisionClause.HAS_TALLIES : 0);
-    if (!isKnown || of.options() > options) {
+        switch (of.kind()) {
+          case RevisionClause.TRANSACT -> RevisionClause.HAS_TALLIES | RevisionClause.GUARDS_LEASES;
+          case RevisionClause.RENEW, RevisionClause.REVOKE -> RevisionClause.GUARDS_LEASES;
+          default -> 0;
+        };
+    if (!isKnown || (of.options() & ~options) > ALL_OPTIONS) {
       return "UNSUPPORTED: no clause here has kind " + of.kind() + " and options " + of.options();
     }
-    int bytes = Math.max(of.key().length(), of.end().length());
+    int bytes = Math.max(of.key().length(), of.has(RevisionClause.GUARDS_LEASES) ? 0 : of.end().length());
     if (bytes > MAX_KEY_BYTES + 1) {
       return tooLarge("a key", MAX_KEY_BYTES, bytes);
     }
     return unless(of.position() >= 0 && of.amount() >= 0, "position and amount are 0 or more");
+  }
+
+  private @Nullable String problemOfGuard() {
+    int done = 0;
+    while (step.setIn(clause.end(), done)
+        && problemOfFields(step, step.kind() == RevisionClause.RANGE) == null) {
+      done += step.bytes();
+    }
+    return unless(done == clause.end().length(), "a lease guard has only valid RANGE clauses");
   }
 
   private @Nullable String problemOfKind() {

@@ -324,6 +324,37 @@ final class HistoryKeyspaceTest {
   }
 
   @Test
+  void aGuardedWriteFailsIfItsLeaseHasAKeyInTheRanges() {
+    long lease = grant(600_000);
+    long empty = grant(600_000);
+    fill(400, lease);
+    history.write(delete("k1", "k3"));
+    String misses = range("a", "k0", 0, 0) + range("k1", "k3", 0, 0) + range("l", "\0", 0, 0);
+    history.send(guarded(RevisionClause.REVOKE, lease, misses, ""));
+    assertBegins("BUSY: lease guards need level 4", history.client.text());
+
+    cluster.raiseLevel(ClusterLevel.FOUR);
+    restartWith(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 512));
+    history.send(guarded(RevisionClause.REVOKE, lease, misses + "x", ""));
+    assertBegins("MALFORMED: a lease guard", history.client.text());
+
+    String puts = put("x", "", empty) + put("k0", "", lease);
+    for (int kind : List.of(RevisionClause.TRANSACT, RevisionClause.RENEW, RevisionClause.REVOKE)) {
+      long before = history.write();
+      var refused = history.ask(guarded(kind, lease, misses + range("k1", "k30", 0, 0), puts));
+      assertEquals(RevisionAnswer.LEASE_GUARDED, refused.status());
+      assertEquals(before, refused.revision());
+      history.ok(guarded(kind, lease, misses, puts));
+    }
+    assertEquals(List.of("x"), history.keys());
+    cluster.assertEqualReplicas(1);
+  }
+
+  private static String guarded(int kind, long lease, String ranges, String steps) {
+    return clause(kind, RevisionClause.GUARDS_LEASES, lease, 0, 0, "", ranges, steps);
+  }
+
+  @Test
   void anOwnerKnowsOnlyItsOwnLeases() {
     history.owner = 5;
     long lease = grant(1000);

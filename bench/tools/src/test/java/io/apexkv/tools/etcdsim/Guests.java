@@ -45,9 +45,18 @@ final class Guests implements Workload {
 
   private final long[] lastEventAt = new long[Simulation.ENDPOINTS];
 
-  /** Enables authentication. */
   Guests(Simulation sim) {
     this.sim = sim;
+    enableAuth(sim);
+    grant();
+    write();
+    for (int number = 0; number < Simulation.ENDPOINTS; number++) {
+      watch(number);
+    }
+  }
+
+  /** The guest may then read and write the prefix "other/". */
+  static void enableAuth(Simulation sim) {
     for (String name : List.of("root", "guest")) {
       sim.ask(AuthGrpc.getUserAddMethod(), AuthUserAddRequest.newBuilder().setName(name).build());
       sim.ask(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
@@ -57,11 +66,6 @@ final class Guests implements Workload {
     }
     sim.ask(AuthGrpc.getRoleGrantPermissionMethod(), permission("other/"));
     sim.ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
-    grant();
-    write();
-    for (int number = 0; number < Simulation.ENDPOINTS; number++) {
-      watch(number);
-    }
   }
 
   private static AuthRoleGrantPermissionRequest permission(String prefix) {

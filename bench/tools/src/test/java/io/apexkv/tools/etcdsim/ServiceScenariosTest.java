@@ -1,5 +1,12 @@
 package io.apexkv.tools.etcdsim;
 
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.ResponseHeader;
+import com.google.protobuf.Message;
+import java.util.function.Consumer;
+import java.util.HashSet;
+import java.util.Set;
 import static io.apexkv.tools.etcdsim.Simulation.ROOT;
 import static io.apexkv.tools.etcdsim.Simulation.ROOT_NEEDING_LEADER;
 import static io.apexkv.tools.etcdsim.Simulation.bytes;
@@ -101,6 +108,43 @@ class ServiceScenariosTest {
     var call = endpoint.call(KVGrpc.getPutMethod(), ROOT, Watchers.put("a", ""));
     sim.run(2_000);
     assertEquals(Status.Code.UNAVAILABLE, call.endStatus().getCode());
+  }
+
+  /** Root attaches a protected key a little later each time, while a guest uses root's lease. */
+  @ParameterizedTest
+  @CsvSource({"3, revoke, false", "4, revoke, true", "3, list, true", "4, put, true"})
+  void aGuestNeverUsesALeaseWithAProtectedKey(int level, String use, boolean maySucceed) {
+    Simulation sim = new Simulation(1);
+    sim.level = level;
+    Guests.enableAuth(sim);
+    Set<Status.Code> codes = new HashSet<>();
+    for (long lease = 1; lease <= 60; lease++) {
+      grant(sim, lease, 3600);
+      long[] revisions = {0, Long.MAX_VALUE};
+      var call = useLease(sim.endpoints.get(1), use, lease, at -> revisions[0] = at.getRevision());
+      sim.cluster.advance(Duration.ofNanos(lease * lease * 10_000));
+      var attach = Watchers.put("secret", "").toBuilder().setLease(lease).build();
+      sim.endpoints.getLast().call(KVGrpc.getPutMethod(), ROOT, attach).onReply =
+          reply -> revisions[1] = reply.getHeader().getRevision();
+      sim.run(200);
+      assertTrue(revisions[0] < revisions[1], "the guest has used lease " + lease);
+      codes.add(call.endStatus().getCode());
+    }
+    assertEquals(maySucceed, codes.remove(Status.Code.OK));
+    assertEquals(Set.of(Status.Code.PERMISSION_DENIED), codes);
+  }
+
+  private static SimulatedCall<?, ?> useLease(
+      SimulatedEndpoint endpoint, String use, long lease, Consumer<ResponseHeader> then) {
+    SimulatedCall<?, ? extends Message> call =
+        switch (use) {
+          case "revoke" -> endpoint.call(LeaseGrpc.getLeaseRevokeMethod(), Guests.GUEST, LeaseRevokeRequest.newBuilder().setID(lease).build());
+          case "list" -> endpoint.call(LeaseGrpc.getLeaseTimeToLiveMethod(), Guests.GUEST, LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build());
+          default -> endpoint.call(KVGrpc.getPutMethod(), Guests.GUEST, Watchers.put("other/a", "").toBuilder().setLease(lease).build());
+        };
+    call.onReply = reply -> then.accept((ResponseHeader) reply.getField(reply.getDescriptorForType().findFieldByName("header")));
+    call.delayRequests(5);
+    return call;
   }
 
   /** Lease 1 holds the lock. */

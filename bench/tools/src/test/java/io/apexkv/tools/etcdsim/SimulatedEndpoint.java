@@ -164,7 +164,7 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
         0,
         sim.users,
         sim.usersVersion,
-        Compatibility.PROGRAM_LEVEL,
+        sim.level,
         List.of());
   }
 

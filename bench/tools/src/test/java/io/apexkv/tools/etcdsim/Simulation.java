@@ -1,5 +1,6 @@
 package io.apexkv.tools.etcdsim;
 
+import io.apexkv.kernel.Compatibility;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.apexkv.client.core.ClientSettings;
@@ -49,6 +50,9 @@ final class Simulation {
   UserTable users = UserTable.OPEN;
 
   long usersVersion;
+
+  /** The level that the endpoints see. */
+  int level = Compatibility.PROGRAM_LEVEL;
 
   /** Set once the faults are over. Clients then finish their work. */
   boolean isEnding;

@@ -201,6 +201,11 @@ final class CallerAuthorizer {
     return etcdPermissions != null && etcdPermissions.allows(permission, keys);
   }
 
+  /** The keys that etcd's rules do not let the caller write. */
+  List<KeyInterval> unwritableKeys() {
+    return etcdPermissions == null ? List.of(KeyInterval.all()) : etcdPermissions.unwritable();
+  }
+
   /** Whether a request may be sent. It sets the request's owner, too. */
   boolean allows(ClientRequest request) {
     if (permissions.isUnlimited()) {

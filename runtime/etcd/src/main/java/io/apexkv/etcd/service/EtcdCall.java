@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
@@ -341,6 +342,10 @@ final class EtcdCall<R> {
   void markLongLived() {
     EtcdErrors.requireNone(served.termination(caller.needsLeader()));
     served.supervise(this);
+  }
+
+  boolean allows(FeatureGate gate) {
+    return gate.isOpenAt(served.leaderStatus().level());
   }
 
   LeaderTimeouts timeouts() {

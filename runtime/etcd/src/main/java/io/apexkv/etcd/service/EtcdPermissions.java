@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import io.apexkv.kernel.wire.RevisionRequest;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -42,6 +43,23 @@ final class EtcdPermissions {
     Range<String> asked = keysOf(text(keys.key()), text(keys.end()));
     // A range that ends before it begins has no keys, so any permission will do.
     return asked.isEmpty() ? !allowed.isEmpty() : allowed.encloses(asked);
+  }
+
+  /** The ranges of all keys that may not be written. */
+  List<KeyInterval> unwritable() {
+    return writable.complement().subRangeSet(Range.atLeast(ZERO)).asRanges().stream()
+        .map(
+            keys ->
+                new KeyInterval(
+                    boundOf(keys.lowerEndpoint()),
+                    boundOf(keys.hasUpperBound() ? keys.upperEndpoint() : ZERO)))
+        .toList();
+  }
+
+  /** Truncates a bound to the protocol's limit, which changes its order with no key. */
+  private static byte[] boundOf(String key) {
+    return key.substring(0, Math.min(key.length(), RevisionRequest.MAX_KEY_BYTES + 1))
+        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** Whether these permissions allow everything that {@code others} do. */

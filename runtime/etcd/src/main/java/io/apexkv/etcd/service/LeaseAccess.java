@@ -1,5 +1,11 @@
 package io.apexkv.etcd.service;
 
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.RevisionRow;
+import io.apexkv.kernel.wire.ByteRange;
+import java.util.function.Predicate;
+import java.util.List;
+import java.nio.ByteBuffer;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
@@ -17,8 +23,8 @@ import java.util.function.Consumer;
 /**
  * etcd's rule for leases: a user may use any lease whose keys it may all write, and list the keys
  * if it may read them all. The nodes know only a lease's owner. So a request that finds no lease of
- * its user is sent again without an owner, once the lease's keys are checked. The check and the
- * request are not atomic: a key that is attached in between is not checked.
+ * its user is sent again without an owner. A write then carries the keys that the user may not
+ * write, and the nodes check them atomically. For a read, the answer's keys are checked.
  */
 record LeaseAccess(EtcdCall<?> call) {
 
@@ -38,22 +44,102 @@ record LeaseAccess(EtcdCall<?> call) {
       unchecked.submit(shared, then);
       return;
     }
-    Consumer<Boolean> retry =
-        isAllowed -> {
-          EtcdErrors.require(isAllowed, EtcdErrors.PERMISSION_DENIED);
-          unchecked.submit(shared, then);
-        };
     unchecked.submit(
         request,
         outcome -> {
-          if (!call.hasEnded()
-              && outcome instanceof Outcome.Value answer
-              && answer.bytes()[0] == RevisionAnswer.NO_LEASE) {
-            check(leases.iterator(), reads ? Permission.READ : Permission.WRITE, retry);
-          } else {
+          if (call.hasEnded() || !hasStatus(outcome, RevisionAnswer.NO_LEASE)) {
             then.completed(outcome);
+          } else if (reads) {
+            submitChecked(shared, this::mayReadKeys, then);
+          } else if (call.allows(FeatureGate.LEASE_GUARDS)) {
+            submitChecked(guarded(shared), answer -> !hasStatus(answer, RevisionAnswer.LEASE_GUARDED), then);
+          } else {
+            submitUnguarded(shared, () -> then.completed(outcome), then);
           }
         });
+  }
+
+  private void submitChecked(ClientRequest request, Predicate<Outcome> isAllowed, Completion then) {
+    call.keyspaceUnchecked()
+        .sender()
+        .submit(
+            request,
+            outcome -> {
+              EtcdErrors.require(isAllowed.test(outcome), EtcdErrors.PERMISSION_DENIED);
+              then.completed(outcome);
+            });
+  }
+
+  /**
+   * Below level 4, the keys are checked before the write. A revocation is refused, because it could
+   * delete a key that is attached in between.
+   */
+  private void submitUnguarded(ClientRequest write, Runnable onMissing, Completion then) {
+    RevisionClause clause = CallerAuthorizer.parse(write).clause();
+    if (clause.kind() == RevisionClause.REVOKE) {
+      call.keyspaceUnchecked()
+          .lease(
+              clause.number(),
+              false,
+              LeaseService.foundOrMissing(
+                  call, _ -> call.end(EtcdErrors.PERMISSION_DENIED), _ -> onMissing.run()));
+      return;
+    }
+
+    check(
+        leasesOf(clause).iterator(),
+        Permission.WRITE,
+        isAllowed -> {
+          EtcdErrors.require(isAllowed, EtcdErrors.PERMISSION_DENIED);
+          call.keyspaceUnchecked().sender().submit(write, then);
+        });
+  }
+
+  private static boolean hasStatus(Outcome outcome, int status) {
+    return outcome instanceof Outcome.Value answer && answer.bytes()[0] == status;
+  }
+
+  private boolean mayReadKeys(Outcome outcome) {
+    byte[] page = outcome instanceof Outcome.Value answer ? answer.bytes() : new byte[0];
+    ByteRange rows = new ByteRange().set(ByteBuffer.wrap(page), 0, page.length);
+    CallerAuthorizer caller = call.authorizer();
+    RevisionRow row = new RevisionRow();
+    for (int done = RevisionAnswer.ROWS_AT; row.setIn(rows, done); done += row.bytes()) {
+      if (row.kind() == RevisionRow.MEMBER
+          && !caller.mayAccess(Permission.READ, KeyInterval.of(row.key().toArray()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Copies a write, with the caller's unwritable keys as {@link RevisionClause#GUARDS_LEASES}. */
+  private ClientRequest guarded(ClientRequest write) {
+    List<KeyInterval> ranges = call.authorizer().unwritableKeys();
+    int guardBytes =
+        ranges.stream()
+            .mapToInt(keys -> RevisionClause.FIXED_BYTES + keys.key().length + keys.end().length)
+            .sum();
+    int bytes = write.historyPayload().capacity() + guardBytes;
+    EtcdErrors.require(bytes <= ClientRequest.MOST_HISTORY_BYTES, EtcdErrors.TOO_LARGE);
+
+    RevisionRequest parsed = CallerAuthorizer.parse(write);
+    RevisionClause clause = parsed.clause();
+    ClientRequest copy = ClientRequest.history(true, true, bytes);
+    ByteBuffer out = copy.historyPayload().putInt(parsed.keyspace()).putInt(parsed.owner());
+    putHead(out, clause.kind(), clause.options() | RevisionClause.GUARDS_LEASES, clause.number());
+    out.putInt(0).putInt(guardBytes);
+    for (KeyInterval keys : ranges) {
+      putHead(out, RevisionClause.RANGE, 0, 0);
+      out.putInt(keys.key().length).put(keys.key());
+      out.putInt(keys.end().length).put(keys.end()).putInt(0);
+    }
+    out.putInt(clause.body().length()).put(clause.body().toArray());
+    return write.storesHistory() ? copy.storing() : copy;
+  }
+
+  private static void putHead(ByteBuffer out, int kind, int options, long number) {
+    out.put((byte) kind).put((byte) options).putLong(number).putInt(0).putLong(0);
   }
 
   /** Yields whether the caller has a permission on all keys of these leases, unless it is gone. */
