@@ -1,5 +1,6 @@
 package io.apexkv.tools.etcdsim;
 
+import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
@@ -97,6 +98,22 @@ class ServiceScenariosTest {
     assertEquals(List.of(1L, 2L, 3L, 4L), seen);
     assertTrue(sim.now() - start < 2_500, sim.now() - start + " ms");
     assertEquals(Status.UNAVAILABLE, calls.getFirst().status);
+  }
+
+  @Test
+  void stalledReadersDelayAnotherRangeOnlyBriefly() {
+    Simulation sim = new Simulation(1, Duration.ofMillis(150), MIB);
+    SimulatedEndpoint endpoint = sim.endpoints.getFirst();
+    sim.ask(KVGrpc.getPutMethod(), Watchers.put("a", "x".repeat(40_000)));
+    var range = RangeRequest.newBuilder().setKey(bytes("a")).setMinModRevision(1).build();
+    for (int i = 0; i < 100; i++) {
+      endpoint.call(KVGrpc.getRangeMethod(), ROOT, range).stall(600_000);
+    }
+    sim.run(1_000);
+
+    var healthy = endpoint.call(KVGrpc.getRangeMethod(), ROOT, range);
+    sim.run(3_000);
+    assertEquals(Status.OK, healthy.status);
   }
 
   @Test

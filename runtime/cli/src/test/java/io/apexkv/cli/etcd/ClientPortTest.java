@@ -1,5 +1,21 @@
 package io.apexkv.cli.etcd;
 
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
+import java.net.InetAddress;
+import java.net.Socket;
+import io.grpc.ClientCall;
 import static io.apexkv.cli.etcd.RawEtcd.bytes;
 import static io.apexkv.cli.etcd.RawEtcd.eventually;
 import static io.apexkv.cli.etcd.RawEtcd.range;
@@ -106,6 +122,59 @@ class ClientPortTest {
             "request " + i);
       }
     }
+  }
+
+  @Test
+  void stalledReadersDoNotBlockOtherRanges() throws Exception {
+    RangeRequest request = range("big/").setLimit(2).build();
+    try (RawEtcd stalling = new RawEtcd(own.endpoint.url())) {
+      for (int i = 0; i < 200; i++) {
+        var call = stalling.channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.sendMessage(request);
+        call.halfClose();
+      }
+      eventually(() -> metric("apexkv_etcd_waiting_calls") > 0);
+      assertEquals(2, client.kv.range(request).getKvsCount());
+      assertEquals(KEYS, client.kv.range(range("big/").build()).getKvsCount());
+    }
+  }
+
+  /** Each upload stops after 1 MB of its message, and the budget is 16 MiB. */
+  @Test
+  void unfinishedMessagesAreEvicted() throws Exception {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), URI.create(own.endpoint.url()).getPort())) {
+      socket.setSoTimeout(60_000);
+      var codec = new EmbeddedChannel(Http2FrameCodecBuilder.forClient().build(), new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
+      List<String> errors = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        beginUpload(codec, errors);
+      }
+
+      while (errors.isEmpty()) {
+        for (ByteBuf out = codec.flushOutbound().readOutbound(); out != null; out = codec.readOutbound()) {
+          out.readBytes(socket.getOutputStream(), out.readableBytes()).release();
+        }
+        codec.writeInbound(Unpooled.buffer().writeByte(socket.getInputStream().read()));
+      }
+      assertEquals("etcdserver: too many requests", errors.getFirst());
+      client.put("finished", VALUE);
+    }
+  }
+
+  private static void beginUpload(EmbeddedChannel codec, List<String> errors) {
+    var trailers =
+        new SimpleChannelInboundHandler<Http2HeadersFrame>() {
+          @Override
+          protected void channelRead0(ChannelHandlerContext context, Http2HeadersFrame frame) {
+            errors.add(String.valueOf(frame.headers().get("grpc-message")));
+          }
+        };
+    var stream = new Http2StreamChannelBootstrap(codec).handler(trailers).open().getNow();
+    var headers = new DefaultHttp2Headers().method("POST").scheme("http").path("/etcdserverpb.KV/Put");
+    var _ = stream.write(new DefaultHttp2HeadersFrame(headers.set("content-type", "application/grpc")));
+    ByteBuf part = Unpooled.buffer().writeByte(0).writeInt(1_100_000).writeZero(1_000_000);
+    var _ = stream.writeAndFlush(new DefaultHttp2DataFrame(part));
   }
 
   @Test

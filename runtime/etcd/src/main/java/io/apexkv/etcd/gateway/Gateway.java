@@ -50,7 +50,7 @@ public final class Gateway {
 
   final SharedEvents sharedEvents = new SharedEvents(Gateway::endOfLine, DefaultHttpContent::new);
 
-  private final HeaderBudget headers = new HeaderBudget(Runtime.getRuntime().maxMemory() / 32);
+  private final ReceiveBudget headers = new ReceiveBudget(Runtime.getRuntime().maxMemory() / 32, ConnectionErrors::abort);
 
   private final Semaphore channels = new Semaphore(MAX_CHANNELS);
 
@@ -97,7 +97,7 @@ public final class Gateway {
         ByteBufAllocator.DEFAULT, "," + GatewayJson.of(events).substring(1) + "}\n");
   }
 
-  public HeaderBudget headers() {
+  public ReceiveBudget headers() {
     return headers;
   }
 

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.gateway;
 
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.apexkv.etcd.service.InboundStream;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
@@ -85,9 +86,14 @@ final class GatewayResponse {
 
   void sendFull(HttpResponseStatus status, String json) {
     ByteBuf bytes = bytesOf(json);
-    HttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, bytes);
+    HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
     HttpUtil.setContentLength(response, bytes.readableBytes());
-    endWith(withHeaders(response));
+    var _ = channel.write(withHeaders(response));
+    endWith(new DefaultLastHttpContent(writeLeading(bytes)));
+  }
+
+  private ByteBuf writeLeading(ByteBuf bytes) {
+    return SliceWriter.writeLeading(channel, bytes, DefaultHttpContent::new, () -> onDrained.accept(0));
   }
 
   /** Only the status of the first line is sent. */
@@ -107,7 +113,7 @@ final class GatewayResponse {
   /** Sends a part of a successful response. */
   void part(String text) {
     begin(HttpResponseStatus.OK);
-    var _ = write(new DefaultHttpContent(bytesOf(text)));
+    var _ = write(new DefaultHttpContent(writeLeading(bytesOf(text))));
   }
 
   /** Fails a response whose status has been sent. */

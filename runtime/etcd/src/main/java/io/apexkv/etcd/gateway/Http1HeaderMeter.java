@@ -11,11 +11,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
  */
 final class Http1HeaderMeter extends ChannelInboundHandlerAdapter {
 
-  private final HeaderBudget budget;
+  private final ReceiveBudget budget;
   private long heldBytes;
-  private long peakBytes = HeaderBudget.UNCOUNTED_BYTES;
+  private long peakBytes = ReceiveBudget.UNCOUNTED_BYTES;
 
-  Http1HeaderMeter(HeaderBudget budget) {
+  Http1HeaderMeter(ReceiveBudget budget) {
     this.budget = budget;
   }
 
@@ -30,7 +30,7 @@ final class Http1HeaderMeter extends ChannelInboundHandlerAdapter {
     while (in.isReadable() && context.channel().isActive()) {
       int end = in.bytesBefore((byte) '\n');
       int bytes = end < 0 ? in.readableBytes() : end + 1;
-      heldBytes += 2L * bytes + (end < 0 ? 0 : HeaderBudget.FIELD_BYTES); // buffered, and parsed
+      heldBytes += 2L * bytes + (end < 0 ? 0 : ReceiveBudget.FIELD_BYTES); // buffered, and parsed
       context.fireChannelRead(in.readRetainedSlice(bytes));
       if (heldBytes > peakBytes) {
         peakBytes = heldBytes;

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.gateway;
 
+import io.netty.channel.Channel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.DefaultByteBufHolder;
 import io.netty.channel.ChannelHandlerContext;
@@ -40,6 +41,20 @@ public final class SliceWriter extends ChannelOutboundHandlerAdapter {
 
   private final Queue<Write> queue = new ArrayDeque<>(0);
   private int bytesInFlight;
+
+  /**
+   * Writes all slices but the last at once, for a reply that only needs to report its progress.
+   * Returns the rest.
+   */
+  public static ByteBuf writeLeading(
+      Channel channel, ByteBuf bytes, Function<ByteBuf, Object> framing, Runnable onProgress) {
+    while (bytes.readableBytes() > SLICE_BYTES) {
+      channel
+          .write(framing.apply(bytes.readRetainedSlice(SLICE_BYTES)))
+          .addListener(_ -> onProgress.run());
+    }
+    return bytes;
+  }
 
   boolean isIdle() {
     return queue.isEmpty() && bytesInFlight == 0;

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.port;
 
+import io.apexkv.etcd.gateway.ReceiveBudget;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.Gateway;
@@ -65,10 +66,17 @@ public final class ClientPort {
   private final ChannelGroup http2Connections;
   private final Channel listener;
 
-  /** Starts listening. */
+  /** For gRPC messages that are incomplete, or wait for their call to take them. */
+  final ReceiveBudget messages;
+
+  /**
+   * Starts listening.
+   *
+   * @param maxMessageBytes the limit of {@link #messages}
+   */
   public ClientPort(
-      SocketAddress address, @Nullable EndpointTls tls, Gateway gateway, EventLoopGroup threads)
-      throws IOException {
+      SocketAddress address, @Nullable EndpointTls tls, Gateway gateway, EventLoopGroup threads, long maxMessageBytes) throws IOException {
+    messages = new ReceiveBudget(maxMessageBytes, GrpcStream::evict);
     this.tls = tls;
 
     this.gateway = gateway;

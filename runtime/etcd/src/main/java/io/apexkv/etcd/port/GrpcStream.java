@@ -1,5 +1,6 @@
 package io.apexkv.etcd.port;
 
+import io.apexkv.etcd.gateway.ReceiveBudget;
 import com.google.protobuf.Message;
 import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.SharedEvents;
@@ -44,13 +45,18 @@ import java.util.function.Consumer;
 final class GrpcStream<Q extends Message, R extends Message> extends ChannelInboundHandlerAdapter
     implements OutboundStream<R> {
 
+  private static final Status EVICTED =
+ Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
+
   private final Channel stream;
   private final MethodDescriptor<Q, R> method;
   private final InboundStream<Q> inbound;
   private final SharedEvents sharedEvents;
+  private final ReceiveBudget budget;
 
   // The state of the stream's event loop.
   private ByteBuf received = Unpooled.EMPTY_BUFFER;
+  private boolean isCharged;
   private boolean wantsRequest;
   private boolean hasReceivedAll;
   private boolean isDoneReading;
@@ -66,6 +72,7 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   private GrpcStream(
       Channel stream, MethodDescriptor<Q, R> method, ClientPort port, EtcdCaller caller) {
     sharedEvents = port.sharedEvents;
+    budget = port.messages;
     this.stream = stream;
     this.method = method;
     wantsRequest = method.getType().clientSendsOneMessage();
@@ -161,13 +168,14 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
         inbound.take(request);
       }
     } catch (StatusRuntimeException invalid) {
-      isDoneReading = true;
-      inbound.fail(invalid.getStatus());
+      refuse(invalid.getStatus());
       return;
     }
-    if (!received.isReadable()) {
-      releaseReceived();
-    }
+    if (received.isReadable()) {
+ chargeReceived();
+ } else {
+ releaseReceived();
+ }
     boolean isPaused = !wantsRequest && received.isReadable();
     stream.config().setOption(Http2StreamChannelOption.AUTO_STREAM_FLOW_CONTROL, !isPaused);
     if (hasReceivedAll && !isPaused) {
@@ -176,7 +184,44 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
     }
   }
 
+  private void chargeReceived() {
+    if (!isCharged) { // a frame is a slice, which would keep the connection's whole read buffer
+      ByteBuf copy = stream.alloc().buffer(received.readableBytes()).writeBytes(received);
+      received.release();
+      received = copy;
+      isCharged = true;
+    }
+    budget.charge(stream, received.capacity());
+  }
+
+  /** Drops what a stream has received, and fails its call. Thread-safe. */
+  static void evict(Channel stream) {
+    GrpcStream<?, ?> call = stream.pipeline().get(GrpcStream.class);
+    if (call != null) {
+      stream.eventLoop().execute(call::dropReceived);
+    }
+  }
+
+  /** Only a call that has not begun may be refused. Clients resume a stream after an abort. */
+  private void dropReceived() {
+    if (isCharged && wantsRequest && method.getType().clientSendsOneMessage()) {
+      refuse(EVICTED);
+    } else if (isCharged) {
+      abort();
+    }
+  }
+
+  private void refuse(Status status) {
+    isDoneReading = true;
+    releaseReceived();
+    inbound.fail(status);
+  }
+
   private void releaseReceived() {
+    if (isCharged) {
+      isCharged = false;
+      budget.charge(stream, 0);
+    }
     received.release();
     received = Unpooled.EMPTY_BUFFER;
   }
@@ -276,7 +321,8 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
               ? new SliceWriter.Sliced(
                   messages, DefaultHttp2DataFrame::new, () -> inbound.drained(0))
               : new DefaultHttp2DataFrame(messages);
-      writeFrame(frame).addListener(_ -> inbound.drained(charged));
+      writeHeaders();
+      stream.write(frame).addListener(_ -> inbound.drained(charged));
       stream.flush();
     }
   }
@@ -286,20 +332,22 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
     var _ = write(GrpcWire.encode(stream.alloc(), first, totalBytes));
     return part -> {
       ByteBuf bytes = GrpcWire.append(stream.alloc().ioBuffer(part.getSerializedSize()), part);
-      var _ = stream.writeAndFlush(new DefaultHttp2DataFrame(bytes));
+      var _ = write(bytes);
+      stream.flush();
     };
   }
 
   private ChannelFuture write(ByteBuf data) {
-    return writeFrame(new DefaultHttp2DataFrame(data));
+    writeHeaders();
+    ByteBuf rest = SliceWriter.writeLeading(stream, data, DefaultHttp2DataFrame::new, () -> inbound.drained(0));
+    return stream.write(new DefaultHttp2DataFrame(rest));
   }
 
-  private ChannelFuture writeFrame(Object frame) {
+  private void writeHeaders() {
     if (!hasSentHeaders) {
       hasSentHeaders = true;
       var _ = stream.write(new DefaultHttp2HeadersFrame(GrpcWire.responseHeaders()));
     }
-    return stream.write(frame);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.apexkv.etcd.port;
 
-import io.apexkv.etcd.gateway.HeaderBudget;
+import io.apexkv.etcd.gateway.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -20,7 +20,7 @@ final class Http2HeaderMeter extends ChannelInboundHandlerAdapter {
   /** Charged with the block, so that the budget also bounds the number of these connections. */
   private static final int CONNECTION_BYTES = 16 << 10;
 
-  private final HeaderBudget budget;
+  private final ReceiveBudget budget;
 
   /** The bytes until the next frame. */
   private int remaining = PREFACE_BYTES;
@@ -33,7 +33,7 @@ final class Http2HeaderMeter extends ChannelInboundHandlerAdapter {
   private boolean endsBlock;
   private long chargedBytes;
 
-  Http2HeaderMeter(HeaderBudget budget) {
+  Http2HeaderMeter(ReceiveBudget budget) {
     this.budget = budget;
   }
 

@@ -2,7 +2,7 @@ package io.apexkv.etcd.port;
 
 import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.Gateway;
-import io.apexkv.etcd.gateway.HeaderBudget;
+import io.apexkv.etcd.gateway.ReceiveBudget;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.kernel.base.Nullable;
 import io.netty.channel.Channel;
@@ -122,9 +122,9 @@ final class Http2Pipeline {
     private void chargeUntilClosed(Channel stream, Http2Headers headers) {
       long bytes = 0;
       for (var field : headers) {
-        bytes += HeaderBudget.FIELD_BYTES + field.getKey().length() + field.getValue().length();
+        bytes += ReceiveBudget.FIELD_BYTES + field.getKey().length() + field.getValue().length();
       }
-      if (bytes > HeaderBudget.UNCOUNTED_BYTES) {
+      if (bytes > ReceiveBudget.UNCOUNTED_BYTES) {
         port.gateway.headers().charge(stream, bytes);
         stream.closeFuture().addListener(_ -> port.gateway.headers().charge(stream, 0));
       }

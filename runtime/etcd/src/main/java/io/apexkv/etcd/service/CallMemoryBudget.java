@@ -1,5 +1,9 @@
 package io.apexkv.etcd.service;
 
+import java.util.SequencedMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -9,11 +13,16 @@ import java.util.function.Consumer;
  * The memory budget for all in-flight etcd requests and responses. Large responses may fill three
  * quarters, and large requests and watches seven eighths. So lists block no write, and nothing
  * large blocks a lease renewal.
+ *
+ * <p>While calls wait for memory or are refused, those whose clients have stopped reading are aborted.
  */
 final class CallMemoryBudget {
 
   static final int SMALL_CALL_BYTES = 64 << 10;
   static final int MAX_WAIT_TICKS = 600;
+
+  /** Longer than a usual pause of a client, and shorter than etcdctl's timeout. */
+  private static final int STALL_TICKS = 30;
 
   /** Protobuf can't write a message of 2 GiB. */
   private static final long MAX_CALL_BYTES = 1L << 30;
@@ -25,10 +34,15 @@ final class CallMemoryBudget {
   private final Executor later;
 
   /** In order of arrival. */
-  private final Map<Account, Waiter> waiters = new LinkedHashMap<>();
+  private final SequencedMap<Account, Waiter> waiters = new LinkedHashMap<>();
+
+  /** The calls that wait for their clients to read. */
+  private final Set<Account> sending = new LinkedHashSet<>();
 
   private long usedBytes;
   private long ticks;
+  private long abortTick = -STALL_TICKS;
+  private boolean hasRefused;
 
   /**
    * @param later queues an action on the thread that uses the budget
@@ -58,12 +72,23 @@ final class CallMemoryBudget {
 
   void tick() {
     ticks++;
+    if (hasRefused || !waiters.isEmpty()) {
+      for (Account account : List.copyOf(sending)) {
+        if (ticks - account.progressTick >= STALL_TICKS) {
+          abortTick = ticks;
+          account.abort.run();
+        }
+      }
+    }
+    hasRefused = false;
     serveWaiters();
   }
 
   /** Skips a waiter that does not fit, because watches may hold their memory indefinitely. */
   private void serveWaiters() {
-    waiters.entrySet().removeIf(each -> each.getKey().tryServe(each.getValue()));
+    // After an abort the newest go first, because many stalled clients may be queued before them.
+    var inTurn = ticks - abortTick < STALL_TICKS ? waiters.reversed() : waiters;
+    inTurn.entrySet().removeIf(each -> each.getKey().tryServe(each.getValue()));
   }
 
   /**
@@ -71,15 +96,34 @@ final class CallMemoryBudget {
    */
   final class Account {
 
+    private final Runnable abort;
     private long reservedBytes;
     private long grantedBytes;
+    private long progressTick;
+
+    Account(Runnable abort) {
+      this.abort = abort;
+    }
+
+    /** Sets whether the call waits for its client to read. */
+    void setSending(boolean isSending) {
+      var _ = isSending ? sending.add(this) : sending.remove(this);
+      noteProgress();
+    }
+
+    /** The client has read some of the response. */
+    void noteProgress() {
+      progressTick = ticks;
+    }
 
     long reservedBytes() {
       return reservedBytes;
     }
 
     boolean tryReserveRequest(long bytes) {
-      return tryReserve(bytes, maxBytes - maxBytes / 8);
+      boolean fits = tryReserve(bytes, maxBytes - maxBytes / 8);
+      hasRefused |= !fits;
+      return fits;
     }
 
     boolean tryReserveResponse(long bytes) {

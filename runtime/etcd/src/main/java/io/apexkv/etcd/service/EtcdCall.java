@@ -78,7 +78,7 @@ final class EtcdCall<R> {
     this.served = served;
     this.caller = caller;
     this.replies = replies;
-    memory = served.memory.new Account();
+    memory = served.memory.new Account(replies::abort);
     unsent = served.sendBuffers.new Buffer(() -> run(this::resume), replies::abort);
   }
 
@@ -207,7 +207,14 @@ final class EtcdCall<R> {
   /** Like {@link #keyspace}, but holds one page at a time, and reads only as fast as the client. */
   HistoryCalls keyspaceForStreaming() {
     return new HistoryCalls(
-        (request, then) -> whenReady(() -> fetch(request, then, this::releaseAnswers)),
+        (request, then) -> {
+          memory.setSending(true);
+          whenReady(
+              () -> {
+                memory.setSending(false);
+                fetch(request, then, this::releaseAnswers);
+              });
+        },
         served.keyspace());
   }
 
@@ -418,6 +425,12 @@ final class EtcdCall<R> {
     return !hasEnded && replies.isReady() && unsent.accepts(/* isSmall= */ true);
   }
 
+  /** See {@link InboundStream#drained(long)}. */
+  void drained(long bytes) {
+    memory.noteProgress();
+    unsent.add(-bytes);
+  }
+
   void askForRequest() {
     replies.askForRequest();
   }
@@ -451,11 +464,13 @@ final class EtcdCall<R> {
 
   void end(Status status) {
     if (markEnded(status)) {
+      memory.setSending(true);
       replies.end(status);
     }
   }
 
   void close() {
+    memory.setSending(false);
     release(reservedBytes());
     var _ = markEnded(Status.CANCELLED);
   }

@@ -80,7 +80,7 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
 
   /** Reports that {@link #buffered} bytes are written or dropped; 0 for a part of a reply. */
   public void drained(long bytes) {
-    call.later(() -> call.unsent.add(-bytes));
+    call.later(() -> call.drained(bytes));
   }
 
   /** Signals that the transport is writable again. */

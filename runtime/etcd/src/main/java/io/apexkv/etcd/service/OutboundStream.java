@@ -33,7 +33,7 @@ public interface OutboundStream<R> {
 
   /**
    * Drops the unwritten replies and closes the call, in a way that makes the client retry. Only a
-   * transport that calls {@link InboundStream#buffered} needs it.
+   * transport that buffers replies needs it.
    */
   default void abort() {
     throw new UnsupportedOperationException("this transport buffers no replies");

@@ -18,7 +18,7 @@ class Http1HeaderMeterTest {
 
   private static final String START = "POST /v3/kv/put HTTP/1.1\r\n";
 
-  private final HeaderBudget budget = new HeaderBudget(300_000);
+  private final ReceiveBudget budget = new ReceiveBudget(300_000, ConnectionErrors::abort);
   private final Gateway gateway =
       new Gateway(() -> null, () -> true, null, new Semaphore(1 << 20), PortPolicy.API);
 

@@ -1,9 +1,10 @@
 package io.apexkv.etcd.port;
 
+import io.apexkv.etcd.gateway.ConnectionErrors;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.etcd.gateway.HeaderBudget;
+import io.apexkv.etcd.gateway.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class Http2HeaderMeterTest {
 
   /** Fits two connections with an unfinished block. */
-  private final HeaderBudget budget = new HeaderBudget(100_000);
+  private final ReceiveBudget budget = new ReceiveBudget(100_000, ConnectionErrors::abort);
 
   private EmbeddedChannel receive(int lastFlags, int missingBytes) {
     ByteBuf in = Unpooled.buffer().writeBytes(Http2CodecUtil.connectionPrefaceBuf());

@@ -20,7 +20,7 @@ class CallMemoryBudgetTest {
   private final List<String> served = new ArrayList<>();
 
   private CallMemoryBudget.Account waiter(String name, int bytes) {
-    var account = budget.new Account();
+    var account = budget.new Account(() -> {});
     account.await(bytes, bytes, isGranted -> served.add(name + " " + isGranted));
     return account;
   }
@@ -34,17 +34,36 @@ class CallMemoryBudgetTest {
 
   @Test
   void responsesLeaveMemoryForRequestsAndThoseForSmallCalls() {
-    assertTrue(budget.new Account().tryReserveResponse(6 * MIB));
-    assertFalse(budget.new Account().tryReserveResponse(MIB));
-    assertTrue(budget.new Account().tryReserveRequest(MIB));
-    assertFalse(budget.new Account().tryReserveRequest(MIB));
-    assertTrue(budget.new Account().tryReserveResponse(1024));
+    assertTrue(budget.new Account(() -> {}).tryReserveResponse(6 * MIB));
+    assertFalse(budget.new Account(() -> {}).tryReserveResponse(MIB));
+    assertTrue(budget.new Account(() -> {}).tryReserveRequest(MIB));
+    assertFalse(budget.new Account(() -> {}).tryReserveRequest(MIB));
+    assertTrue(budget.new Account(() -> {}).tryReserveResponse(1024));
+  }
+
+  @Test
+  void onlyStalledCallsAreAbortedAndOnlyIfMemoryIsShort() {
+    var stalled = budget.new Account(() -> served.add("stalled is aborted"));
+    var slow = budget.new Account(() -> served.add("slow is aborted"));
+    for (var account : List.of(stalled, slow)) {
+      assertTrue(account.tryReserveResponse(3 * MIB));
+      account.setSending(true);
+    }
+    for (int i = 0; i < 100; i++) {
+      budget.tick();
+    }
+    assertEquals(List.of(), served());
+
+    slow.noteProgress();
+    assertFalse(budget.new Account(() -> {}).tryReserveRequest(2 * MIB));
+    budget.tick();
+    assertEquals(List.of("stalled is aborted"), served());
   }
 
   @Test
   void onlyOneCallWaitsWhileItHoldsMemory() {
-    var first = budget.new Account();
-    var second = budget.new Account();
+    var first = budget.new Account(() -> {});
+    var second = budget.new Account(() -> {});
     assertTrue(first.tryReserveResponse(3 * MIB) && second.tryReserveResponse(3 * MIB));
     first.await(MIB, MIB, isGranted -> served.add("first " + isGranted));
     second.await(MIB, MIB, isGranted -> served.add("second " + isGranted));
@@ -54,7 +73,7 @@ class CallMemoryBudgetTest {
 
   @Test
   void waitersAreServedInOrderOrTimeOut() {
-    var holder = budget.new Account();
+    var holder = budget.new Account(() -> {});
     assertTrue(holder.tryReserveResponse(6 * MIB));
     waiter("cancelled", MIB).dropGrant();
     var first = waiter("first", 4 * MIB);

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.gateway;
 
+import java.util.function.Consumer;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,10 +9,10 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * The memory budget for the request headers that a port's channels hold. When it is full, the
- * channels that were charged longest ago are closed, so new requests always pass. Thread-safe.
+ * A memory budget for the parts of requests that channels hold. When it is full, the
+ * channels that were charged longest ago are evicted, so new requests always pass. Thread-safe.
  */
-public final class HeaderBudget {
+public final class ReceiveBudget {
 
   /** The heap of a parsed header, in addition to its text. */
   public static final int FIELD_BYTES = 128;
@@ -20,11 +21,13 @@ public final class HeaderBudget {
   public static final int UNCOUNTED_BYTES = 8 << 10;
 
   private final long maxBytes;
+  private final Consumer<Channel> evict;
   private final SequencedMap<Channel, Long> charges = new LinkedHashMap<>();
   private long usedBytes;
 
-  public HeaderBudget(long maxBytes) {
-    this.maxBytes = maxBytes;
+  public ReceiveBudget(long maxBytes, Consumer<Channel> evict) {
+ this.maxBytes = maxBytes;
+ this.evict = evict;
   }
 
   /** Replaces a channel's charge. The caller sets it to 0 when the channel closes. */
@@ -42,6 +45,6 @@ public final class HeaderBudget {
         evicted.add(oldest.getKey());
       }
     }
-    evicted.forEach(ConnectionErrors::abort);
+    evicted.forEach(evict);
   }
 }
