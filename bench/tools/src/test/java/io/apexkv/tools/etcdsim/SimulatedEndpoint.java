@@ -1,5 +1,6 @@
 package io.apexkv.tools.etcdsim;
 
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import com.google.protobuf.Message;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
@@ -79,7 +80,7 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
             Retention.UNLIMITED,
             allowsStaleReads(),
             EtcdServices.DEFAULT_MAX_TXN_OPS,
-            new AuthSettings(isStrict(), 4, Duration.ZERO, true));
+            new AuthSettings(isStrict(), 4, Duration.ZERO, CommonNames.GRPC));
     services =
         new EtcdServices(
             this,

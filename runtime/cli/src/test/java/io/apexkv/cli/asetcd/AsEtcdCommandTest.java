@@ -1,5 +1,6 @@
 package io.apexkv.cli.asetcd;
 
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -181,7 +182,7 @@ class AsEtcdCommandTest {
                 List.of("--auth-token=simple", "--bcrypt-cost=0", "--client-cert-auth"),
                 Map.of())));
     assertEquals(
-        new AuthSettings(false, 12, Duration.ofSeconds(5), false),
+        new AuthSettings(false, 12, Duration.ofSeconds(5), CommonNames.NEVER),
         auth("--auth-token-ttl=5", "--bcrypt-cost=12"));
     assertEquals(Duration.ofMinutes(5), auth("--auth-token-ttl=0").tokenTtl());
     for (String flag :

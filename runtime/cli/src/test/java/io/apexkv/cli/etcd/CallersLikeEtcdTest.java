@@ -1,5 +1,6 @@
 package io.apexkv.cli.etcd;
 
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import static io.apexkv.cli.etcd.RawEtcd.bytes;
 import static io.apexkv.cli.etcd.RawEtcd.statusOf;
 import static io.apexkv.cli.etcd.SeededCallers.LOCK;
@@ -76,7 +77,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CallersLikeEtcdTest {
 
   private static final int ROUNDS = Integer.getInteger("etcd.rounds", 3);
-  private static final AuthSettings AUTH = new AuthSettings(false, 4, Duration.ofHours(1), true);
+  private static final AuthSettings AUTH = new AuthSettings(false, 4, Duration.ofHours(1), CommonNames.GRPC);
 
   private final SeededRequests draw = new SeededRequests(Long.getLong("etcd.seed", 1));
 

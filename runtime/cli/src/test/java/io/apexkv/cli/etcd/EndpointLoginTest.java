@@ -1,5 +1,6 @@
 package io.apexkv.cli.etcd;
 
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import static io.apexkv.cli.etcd.RawEtcd.bytes;
 import static io.apexkv.cli.etcd.RawEtcd.eventually;
 import static io.apexkv.cli.etcd.RawEtcd.statusOf;
@@ -63,7 +64,7 @@ class EndpointLoginTest {
   @BeforeAll
   static void start() throws Exception {
     own = NodeWithEndpoint.plain(directory);
-    likeEtcd = own.anotherEndpoint(new AuthSettings(false, 4, Duration.ZERO, true));
+    likeEtcd = own.anotherEndpoint(new AuthSettings(false, 4, Duration.ZERO, CommonNames.GRPC));
     eventually(() -> FeatureGate.ETCD_USERS.isOpenAt(own.link.leaderStatus().level()));
     Role.Builder role = Role.newBuilder().setName(bytes("app"));
     for (String key : List.of("a", "b")) {

@@ -149,7 +149,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
             .map(request.headers()::get)
             .filter(Objects::nonNull)
             .findFirst()
-            .orElse(""));
+            .orElse(""), !GatewayRoutes.isProbe(request.uri()));
   }
 
   private static void disconnect(Channel channel) {

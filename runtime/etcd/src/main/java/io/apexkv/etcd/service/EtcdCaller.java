@@ -9,8 +9,9 @@ import io.grpc.Status;
  * @param url the URL at which it reached the endpoint
  * @param needsLeader whether it wants an error instead of waiting for a leader
  * @param token the token from Authenticate; else empty
+ * @param isJson whether it calls the API through the JSON gateway
  */
-public record EtcdCaller(String subject, String url, boolean needsLeader, String token) {
+public record EtcdCaller(String subject, String url, boolean needsLeader, String token, boolean isJson) {
 
   public static final Status EXPIRED =
       Status.UNAUTHENTICATED.withDescription("apexkv: the client certificate has expired");
@@ -19,8 +20,13 @@ public record EtcdCaller(String subject, String url, boolean needsLeader, String
     token = token.startsWith("Bearer ") ? token.substring("Bearer ".length()) : token;
   }
 
+  /** A caller over gRPC. */
+  public EtcdCaller(String subject, String url, boolean needsLeader, String token) {
+ this(subject, url, needsLeader, token, false);
+ }
+
   EtcdCaller withToken(String other) {
-    return new EtcdCaller(subject, url, needsLeader, other);
+    return new EtcdCaller(subject, url, needsLeader, other, isJson);
   }
 
   /** A token must not reach a log. */

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.kernel.users.ClosedPort;
 import static io.apexkv.kernel.users.Permission.READ;
 import static io.apexkv.kernel.users.Permission.WRITE;
@@ -173,7 +174,7 @@ class EtcdAuthTest {
 
   @Test
   void onlyAnAssignedCertificateCountsWithoutLoginsByCommonName() {
-    AuthSettings without = new AuthSettings(false, 4, Duration.ZERO, false);
+    AuthSettings without = new AuthSettings(false, 4, Duration.ZERO, CommonNames.NEVER);
     EtcdCaller root = new EtcdCaller("CN=root", "", false, "");
     new CallerAuthorizer(users, root, AuthSettings.LIKE_ETCD).requireRoot();
     CallerAuthorizer refused = new CallerAuthorizer(users, root, without);
