@@ -1,5 +1,6 @@
 package io.apexkv.etcd.gateway;
 
+import java.util.EnumSet;
 import io.apexkv.console.text.Facts;
 import io.apexkv.etcd.service.HealthCheck;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -19,13 +20,13 @@ record Probes(QueryStringDecoder uri, GatewayResponse answer) {
     }
     boolean isLiveness = path.startsWith("/livez");
     String root = isLiveness ? "/livez" : "/readyz";
-    return (isLiveness ? List.of(HealthCheck.SERIALIZABLE_READ) : List.of(HealthCheck.values()))
+    return (isLiveness ? List.of(HealthCheck.SERIALIZABLE_READ) : EnumSet.complementOf(EnumSet.of(HealthCheck.FREE_SPACE)))
         .stream().filter(check -> path.equals(root) || path.equals(root + "/" + check)).toList();
   }
 
   void respond(Set<HealthCheck> failed) {
     if (uri.rawPath().equals("/health")) {
-      health(!failed.contains(HealthCheck.LINEARIZABLE_READ) || has("serializable=true"));
+      health(has("serializable=true") ? "" : reasonOf(failed));
       return;
     }
 
@@ -52,12 +53,24 @@ record Probes(QueryStringDecoder uri, GatewayResponse answer) {
     return Stream.of(uri.rawQuery().split("&", -1)).anyMatch(each -> each.matches(parameter));
   }
 
-  private void health(boolean isHealthy) {
+  /** Why the member is unhealthy, in etcd's words; empty if it is healthy. */
+  private String reasonOf(Set<HealthCheck> failed) {
+    if (failed.contains(HealthCheck.FREE_SPACE) && !has("exclude=NOSPACE")) {
+      return "ALARM NOSPACE";
+    }
+    if (failed.contains(HealthCheck.DATA_CORRUPTION) && !has("exclude=CORRUPT")) {
+      return "ALARM CORRUPT";
+    }
+    return failed.contains(HealthCheck.LINEARIZABLE_READ) ? "RAFT NO LEADER" : "";
+  }
+
+  private void health(String reason) {
+    boolean isHealthy = reason.isEmpty();
     answer.sendFull(
         isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
         new Facts()
             .add("health", Boolean.toString(isHealthy))
-            .add("reason", isHealthy ? "" : "RAFT NO LEADER")
+            .add("reason", reason)
             .json());
   }
 }

@@ -2,13 +2,15 @@ package io.apexkv.etcd.service;
 
 import java.util.Locale;
 
-/** The checks of etcd's {@code /readyz}. */
+/** The checks of etcd's {@code /readyz} and {@code /health}. */
 public enum HealthCheck {
   LINEARIZABLE_READ("etcdserver: no leader"),
   DATA_CORRUPTION("alarm activated: CORRUPT"),
   /** It passes whenever the endpoint responds. */
   SERIALIZABLE_READ(""),
-  NON_LEARNER("not supported for learner");
+  NON_LEARNER("not supported for learner"),
+  /** Only for {@code /health}. */
+  FREE_SPACE("alarm activated: NOSPACE");
 
   private final String failure;
 

@@ -63,7 +63,8 @@ record HealthService(ServiceContext served) {
     LocalMember local = served.local;
     return switch (check) {
       case DATA_CORRUPTION -> local == null || !local.alarms().contains(Alarm.CORRUPT);
-      case SERIALIZABLE_READ -> true;
+      case FREE_SPACE -> local == null || !local.alarms().contains(Alarm.NOSPACE);
+ case SERIALIZABLE_READ -> true;
       case LINEARIZABLE_READ -> served.rejection(true) == null;
       case NON_LEARNER -> local == null || !local.isLearner();
     };
