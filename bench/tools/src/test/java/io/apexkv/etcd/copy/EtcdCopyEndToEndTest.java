@@ -179,9 +179,21 @@ class EtcdCopyEndToEndTest {
     Path saved = place.resolve("saved.db");
     etcdctl("snapshot save " + saved);
     AtomicLong comparedNanos = new AtomicLong();
+    AtomicInteger lists = new AtomicInteger();
+    HistorySender counting =
+        (request, then) -> {
+          int kind = request.historyPayload().get(RevisionRequest.CLAUSE_AT);
+          client.submit(
+              request,
+              outcome -> {
+                boolean isOk = outcome instanceof Outcome.Value page && page.bytes()[0] == 0;
+                lists.addAndGet(isOk && kind == RevisionClause.LEASES ? 1 : 0);
+                then.completed(outcome);
+              });
+        };
     EtcdCopier.loadSnapshot(
         saved,
-        target(client::submit, "slow"),
+        target(counting, "slow"),
         (step, keys, _) -> {
           if (step.equals("comparing") && keys == 1) {
             Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(7));
@@ -192,6 +204,7 @@ class EtcdCopyEndToEndTest {
     List<LeaseState> leases = BlockingKeyspace.await(calls::leases);
     long sinceMillis = Duration.ofNanos(System.nanoTime() - comparedNanos.get()).toMillis();
     assertEquals(2, leases.size());
+    assertTrue(lists.get() <= 2, "the leases were listed " + lists + " times");
     for (LeaseState lease : leases) {
       assertTrue(lease.timeToLiveMillis() - lease.leftMillis() < sinceMillis + 1000, "" + lease);
     }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The member that has verified the import proceeds, and creates the member table. That table is
  * the cluster's durable record that the restore is over, and the others wait for it. Every member
- * that has waited keeps the leases alive until it serves clients.
+ * that has led keeps the leases alive until it serves clients.
  */
 final class SnapshotRestore {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestore.class);
@@ -62,15 +62,9 @@ final class SnapshotRestore {
     OutageLogger waits = new OutageLogger();
     while (true) {
       try {
-        if (isOver(client::submit)) {
-          return;
-        }
-        LeaseKeeper keeper = leases == null ? LeaseKeeper.start(client::submit, keyspace) : leases;
-        leases = keeper;
-        if (tryImport(client::submit)) {
-          keeper.renewAll(); // before the member table, after which no member would resume
-          return;
-        }
+        if (isOver(client::submit) || tryImport(client::submit)) {
+ return;
+ }
       } catch (IOException failed) {
         waits.note("the snapshot is not restored yet: " + failed.getMessage());
       }
@@ -114,13 +108,16 @@ final class SnapshotRestore {
           "Put the folder member back, or restore the snapshot again on every member.");
     }
     LOG.info("imports the snapshot in '{}'", directory);
-    int level = report.map().level();
+    LeaseKeeper keeper = leases == null ? LeaseKeeper.start(cluster, keyspace) : leases;
+ leases = keeper;
+ int level = report.map().level();
     EtcdCopier.UserWriter users =
         (id, change) -> changeUsers(table -> ClosedPort.follow(change.apply(table), id, level));
     EtcdCopier.Copied copied =
         EtcdCopier.restore(directory, new EtcdCopier.Target(cluster, users, keyspace));
     copied.warnings().forEach(LOG::warn);
     LOG.info("has restored {} keys at revision {}", copied.keys(), copied.revision());
+    keeper.renewAll(); // before the member table, after which no member would resume
     return true;
   }
 

@@ -19,7 +19,7 @@ final class HttpText {
     return of(url, body, "");
   }
 
-  /** The same with etcd's token, unless that is empty. */
+  /** Returns "STATUS BODY" for a request with etcd's token. An empty token is not sent. */
   static String of(String url, String body, String token) throws InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(url))

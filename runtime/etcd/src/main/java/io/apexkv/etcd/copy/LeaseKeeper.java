@@ -1,5 +1,9 @@
 package io.apexkv.etcd.copy;
 
+import com.google.common.collect.Maps;
+import java.util.concurrent.TimeUnit;
+import java.util.HashMap;
+import java.util.Map;
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.client.history.HistoryCalls;
@@ -44,27 +48,44 @@ public final class LeaseKeeper implements AutoCloseable {
     return keeper;
   }
 
+  /** Lists the leases once, and then tracks by the local clock when each is due. */
   private void run() {
+    Map<LeaseState, Long> dueMillis = new HashMap<>();
+    HistoryCalls calls = null;
     do {
       try {
-        renew(
-            lease ->
-                lease.leftMillis() < Math.min(MARGIN_MILLIS, lease.timeToLiveMillis() * 9 / 10));
+        long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        if (calls == null) {
+          HistoryCalls found = BlockingKeyspace.find(cluster, keyspace).calls();
+          list(found).forEach(lease -> dueMillis.put(lease, now + lease.leftMillis() - marginMillis(lease)));
+          calls = found;
+        }
+
+        List<LeaseState> due = List.copyOf(Maps.filterValues(dueMillis, at -> at <= now).keySet());
+        renew(calls, due);
+        due.forEach(lease -> dueMillis.put(lease, now + lease.timeToLiveMillis() - marginMillis(lease)));
       } catch (IOException _) {
         // The keyspace is not open yet, or has no leader. Then no lease expires.
       }
     } while (!Uninterruptibles.awaitUninterruptibly(closed, POLL_INTERVAL));
   }
 
-  /** Gives every lease its full TTL. */
-  public void renewAll() throws IOException {
-    renew(_ -> true);
+  private static long marginMillis(LeaseState lease) {
+    return Math.min(MARGIN_MILLIS, lease.timeToLiveMillis() * 9 / 10);
   }
 
-  private void renew(Predicate<LeaseState> isDue) throws IOException {
+  /** Gives every lease its full TTL. */
+  public void renewAll() throws IOException {
     HistoryCalls calls = BlockingKeyspace.find(cluster, keyspace).calls();
-    List<LeaseState> due = new ArrayList<>(BlockingKeyspace.<List<LeaseState>>await(calls::leases));
-    due.removeIf(isDue.negate());
+    renew(calls, list(calls));
+  }
+
+  private static List<LeaseState> list(HistoryCalls calls) throws IOException {
+    return BlockingKeyspace.await(calls::leases);
+  }
+
+  private static void renew(HistoryCalls calls, List<LeaseState> leases) throws IOException {
+    List<LeaseState> due = new ArrayList<>(leases);
     due.sort(Comparator.comparingLong(LeaseState::timeToLiveMillis));
     for (List<LeaseState> batch : Lists.partition(due, MAX_IN_FLIGHT)) {
       List<CompletableFuture<LeaseState>> renewals = new ArrayList<>();

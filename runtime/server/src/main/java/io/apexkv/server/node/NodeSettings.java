@@ -160,7 +160,7 @@ public record NodeSettings(
     return but(copy -> copy.audit = other);
   }
 
-  /** The same, which listens on these addresses too. */
+  /** Returns a copy of these settings with additional addresses to listen on. */
   public NodeSettings withOtherListeners(List<InetSocketAddress> addresses) {
     return but(copy -> copy.otherListeners = addresses);
   }
