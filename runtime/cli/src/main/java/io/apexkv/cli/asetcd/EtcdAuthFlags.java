@@ -1,8 +1,8 @@
 package io.apexkv.cli.asetcd;
 
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.AuthSettings;
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.server.access.Secrets;
 import java.time.Duration;
 

@@ -1,7 +1,7 @@
 package io.apexkv.etcd.service;
 
-import io.apexkv.kernel.users.ClosedPort;
 import com.google.protobuf.ByteString;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RangeGrant;
 import io.apexkv.kernel.users.RoleRow;
@@ -199,7 +199,7 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
 
   /**
    * Removes the users and roles of dropped keyspaces, which would fill the table. Users with other
-   * roles stay, and so do the roots that own the closed peer port.
+   * roles stay, and so do the roots that own the peer port, now or at level 4.
    */
   public static UserTable withoutDropped(UserTable table, List<Integer> liveKeyspaces) {
     Predicate<String> isDropped =
@@ -207,8 +207,14 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
             EtcdNames.isStored(name)
                 && liveKeyspaces.stream().noneMatch(id -> viewOf(table, id).owns(name));
     ClosedPort port = ClosedPort.of(table);
-    Predicate<String> isUseless =
-        isDropped.and(role -> port == null || !role.equals(EtcdNames.root(port.keyspace())));
+    List<String> owners =
+        table.roles().stream()
+            .map(role -> EtcdNames.markedKeyspace(role.name(), EtcdNames.AUTH_ENABLED))
+            .distinct()
+            .filter(id -> new ClosedPort(id).equals(port) || ClosedPort.isPending(table, id))
+            .map(EtcdNames::root)
+            .toList();
+    Predicate<String> isUseless = isDropped.and(role -> !owners.contains(role));
     List<UserRow> users = new ArrayList<>(table.users());
     users.removeIf(
         user -> isDropped.test(user.name()) && user.roles().stream().allMatch(isUseless));

@@ -1,7 +1,5 @@
 package io.apexkv.etcd.service;
 
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
-import io.apexkv.kernel.users.ClosedPort;
 import static io.apexkv.kernel.users.Permission.READ;
 import static io.apexkv.kernel.users.Permission.WRITE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -12,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.apexkv.client.history.KeyInterval;
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserRules;
@@ -207,6 +207,9 @@ class EtcdAuthTest {
     UserTable both = ClosedPort.follow(saved.applyTo(table, 8), 7);
     UserTable replaced = EtcdAuth.withoutDropped(ClosedPort.follow(both, 8), List.of(8));
     assertEquals(List.of(), EtcdAuth.of(replaced, 7).users());
+    UserTable pending = EtcdAuth.withoutDropped(ClosedPort.follow(table, 7, 3), List.of());
+    assertEquals(1, EtcdAuth.of(pending, 7).users().size());
+
     assertEquals(both, EtcdAuth.withoutDropped(both, List.of(7, 8)));
     UserTable left = EtcdAuth.withoutDropped(both, List.of(8));
     assertEquals(EtcdAuth.of(both, 8), EtcdAuth.of(left, 8));
