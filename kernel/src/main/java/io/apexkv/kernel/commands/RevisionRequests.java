@@ -155,7 +155,8 @@ public final class RevisionRequests implements CommandHandler {
   }
 
   private @Nullable String levelProblem(ByteBuffer frame, int payload) {
-    if (RevisionRequest.guardsLeases(frame, payload) && !maps.map().allows(FeatureGate.LEASE_GUARDS)) {
+    if (RevisionRequest.guardsLeases(frame, payload)
+        && !maps.map().allows(FeatureGate.LEASE_GUARDS)) {
       return "BUSY: lease guards need level 4; if this lasts, see 'apex server list'";
     }
     return RevisionRequest.needsLevel3(frame, payload)

@@ -95,7 +95,8 @@ final class TxnExecutor {
     }
     statusOfPuts = guard.status();
 
-    if (statusOfPuts == RevisionAnswer.OK && step.has(RevisionClause.KEEPS_VALUE | RevisionClause.KEEPS_LEASE)) {
+    if (statusOfPuts == RevisionAnswer.OK
+        && step.has(RevisionClause.KEEPS_VALUE | RevisionClause.KEEPS_LEASE)) {
       if (!writer.find(step.key())) {
         return false;
       }

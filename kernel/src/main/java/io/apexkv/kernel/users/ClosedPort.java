@@ -1,8 +1,8 @@
 package io.apexkv.kernel.users;
 
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

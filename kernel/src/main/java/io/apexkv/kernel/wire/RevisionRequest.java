@@ -156,7 +156,8 @@ public final class RevisionRequest {
     if (!isKnown || (of.options() & ~options) > ALL_OPTIONS) {
       return "UNSUPPORTED: no clause here has kind " + of.kind() + " and options " + of.options();
     }
-    int bytes = Math.max(of.key().length(), of.has(RevisionClause.GUARDS_LEASES) ? 0 : of.end().length());
+    int bytes =
+        Math.max(of.key().length(), of.has(RevisionClause.GUARDS_LEASES) ? 0 : of.end().length());
     if (bytes > MAX_KEY_BYTES + 1) {
       return tooLarge("a key", MAX_KEY_BYTES, bytes);
     }

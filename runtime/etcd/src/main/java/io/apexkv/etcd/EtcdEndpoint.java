@@ -134,7 +134,9 @@ public final class EtcdEndpoint implements AutoCloseable {
   private ClientPort listen(Listener listener, @Nullable List<String> gatewayUrls) {
     try {
       Gateway json = new Gateway(() -> services, isLive, gatewayUrls, bodyBytes, listener.policy());
-      ports.add(new ClientPort(listener.address(), listener.tls(), json, threads, 2 * settings.memoryBytes()));
+      ports.add(
+          new ClientPort(
+              listener.address(), listener.tls(), json, threads, 2 * settings.memoryBytes()));
       return ports.getLast();
     } catch (IOException refused) {
       throw bindFailure(listener.address(), listener.option(), refused);

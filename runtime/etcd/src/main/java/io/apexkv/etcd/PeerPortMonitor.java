@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports how far etcd's authentication protects a peer port without TLS, in the log and INFO.
- * Closes the port if authentication was enabled or imported before the cluster's level allowed that.
+ * Closes the port if authentication was enabled or imported before the cluster's level allowed
+ * that.
  */
 record PeerPortMonitor(ClusterLink link, AuthState node) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPortMonitor.class);

@@ -7,7 +7,6 @@ import io.apexkv.cli.local.Ports;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -126,7 +125,7 @@ final class LoneEtcd implements AutoCloseable {
     keys.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
-  /** The first events of a watch of all keys. */
+  /** The first events of a watch of all keys, or its cancellation. */
   WatchResponse watch(long revision) {
     CompletableFuture<WatchResponse> first = new CompletableFuture<>();
     WatchRequest.Builder request = WatchRequest.newBuilder();

@@ -1,13 +1,5 @@
 package io.apexkv.tools.etcdsim;
 
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
-import io.etcd.jetcd.api.LeaseRevokeRequest;
-import io.etcd.jetcd.api.ResponseHeader;
-import com.google.protobuf.Message;
-import java.util.function.Consumer;
-import java.util.HashSet;
-import java.util.Set;
 import static io.apexkv.tools.etcdsim.Simulation.ROOT;
 import static io.apexkv.tools.etcdsim.Simulation.ROOT_NEEDING_LEADER;
 import static io.apexkv.tools.etcdsim.Simulation.bytes;
@@ -16,12 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.etcd.jetcd.api.lock.LockRequest;
@@ -29,7 +26,10 @@ import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,11 +155,27 @@ class ServiceScenariosTest {
       SimulatedEndpoint endpoint, String use, long lease, Consumer<ResponseHeader> then) {
     SimulatedCall<?, ? extends Message> call =
         switch (use) {
-          case "revoke" -> endpoint.call(LeaseGrpc.getLeaseRevokeMethod(), Guests.GUEST, LeaseRevokeRequest.newBuilder().setID(lease).build());
-          case "list" -> endpoint.call(LeaseGrpc.getLeaseTimeToLiveMethod(), Guests.GUEST, LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build());
-          default -> endpoint.call(KVGrpc.getPutMethod(), Guests.GUEST, Watchers.put("other/a", "").toBuilder().setLease(lease).build());
+          case "revoke" ->
+              endpoint.call(
+                  LeaseGrpc.getLeaseRevokeMethod(),
+                  Guests.GUEST,
+                  LeaseRevokeRequest.newBuilder().setID(lease).build());
+          case "list" ->
+              endpoint.call(
+                  LeaseGrpc.getLeaseTimeToLiveMethod(),
+                  Guests.GUEST,
+                  LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build());
+          default ->
+              endpoint.call(
+                  KVGrpc.getPutMethod(),
+                  Guests.GUEST,
+                  Watchers.put("other/a", "").toBuilder().setLease(lease).build());
         };
-    call.onReply = reply -> then.accept((ResponseHeader) reply.getField(reply.getDescriptorForType().findFieldByName("header")));
+    call.onReply =
+        reply ->
+            then.accept(
+                (ResponseHeader)
+                    reply.getField(reply.getDescriptorForType().findFieldByName("header")));
     call.delayRequests(5);
     return call;
   }

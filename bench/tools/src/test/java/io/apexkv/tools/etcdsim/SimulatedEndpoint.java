@@ -1,6 +1,5 @@
 package io.apexkv.tools.etcdsim;
 
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import com.google.protobuf.Message;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
@@ -13,11 +12,11 @@ import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.service.AuthSettings;
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
 import io.apexkv.etcd.service.Scheduler;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.network.Reach;
@@ -158,15 +157,7 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
 
   private LeaderStatus currentStatus() {
     return new LeaderStatus(
-        nanoTime(),
-        1,
-        1,
-        0,
-        0,
-        sim.users,
-        sim.usersVersion,
-        sim.level,
-        List.of());
+        nanoTime(), 1, 1, 0, 0, sim.users, sim.usersVersion, sim.level, List.of());
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.apexkv.tools.etcdsim;
 
-import io.apexkv.kernel.Compatibility;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.apexkv.client.core.ClientSettings;
@@ -11,6 +10,7 @@ import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.junit.ClusterInternals;
 import io.apexkv.junit.Faults;
 import io.apexkv.junit.SimulatedCluster;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.world.World;

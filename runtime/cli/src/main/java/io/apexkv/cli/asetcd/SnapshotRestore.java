@@ -63,8 +63,8 @@ final class SnapshotRestore {
     while (true) {
       try {
         if (isOver(client::submit) || tryImport(client::submit)) {
- return;
- }
+          return;
+        }
       } catch (IOException failed) {
         waits.note("the snapshot is not restored yet: " + failed.getMessage());
       }
@@ -109,8 +109,8 @@ final class SnapshotRestore {
     }
     LOG.info("imports the snapshot in '{}'", directory);
     LeaseKeeper keeper = leases == null ? LeaseKeeper.start(cluster, keyspace) : leases;
- leases = keeper;
- int level = report.map().level();
+    leases = keeper;
+    int level = report.map().level();
     EtcdCopier.UserWriter users =
         (id, change) -> changeUsers(table -> ClosedPort.follow(change.apply(table), id, level));
     EtcdCopier.Copied copied =

@@ -1,7 +1,6 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.admin.AdminClient;
-import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -12,14 +11,12 @@ import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.etcd.copy.EtcdCopier;
-import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -67,7 +64,7 @@ final class EtcdCopyRunner {
       HistorySender sender = (request, then) -> access.client().submit(request, then);
       copied = source.load(new EtcdCopier.Target(sender, users, keyspace), progress(line));
     }
-    
+
     return summarize(
         copied,
         new Facts().add("imported", copied.keys()).add("leftOut", 0).add("finished", true),
@@ -112,7 +109,7 @@ final class EtcdCopyRunner {
     }
   }
 
-  /** Version 0.2.0 does not report it. */
+  /** Whether a keyspace has authentication. Version 0.2.0 does not report that. */
   private static boolean hasAuth(ClusterConnection access, int keyspace) {
     return Pattern.compile("apexkv_etcd_auth_keyspaces:[\\d,]*\\b" + keyspace + "\\b")
         .matcher(infoOf(access))

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Writes the users of an import, and lets the peer port of {@code as-etcd} follow them. An open port
- * closes atomically with that write. A closed port changes its owner just before the keyspace opens,
- * so a failed copy can be repeated with the same login.
+ * Writes the users of an import, and lets the peer port of {@code as-etcd} follow them. An open
+ * port closes atomically with that write. A closed port changes its owner just before the keyspace
+ * opens, so a failed copy can be repeated with the same login.
  *
  * @param ownsPeerPort whether {@code as-etcd} members serve the keyspace
  */

@@ -1,6 +1,5 @@
 package io.apexkv.cli.asetcd;
 
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +9,7 @@ import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.AuthSettings;
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.RunningNode;
@@ -176,7 +176,7 @@ class AsEtcdCommandTest {
   @Test
   void tokensExpireOnlyIfTheirFlagIsGiven() {
     assertEquals(
-        AuthSettings.LIKE_ETCD,
+        new AuthSettings(false, 10, Duration.ZERO, CommonNames.GRPC),
         EtcdAuthFlags.of(
             new EtcdFlags(
                 List.of("--auth-token=simple", "--bcrypt-cost=0", "--client-cert-auth"),

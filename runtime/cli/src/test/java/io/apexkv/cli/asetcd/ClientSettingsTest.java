@@ -151,7 +151,8 @@ class ClientSettingsTest {
     String flags = FILES + "--trusted-ca-file ca.crt --client-cert-auth";
     start("--listen-client-urls https://" + client + flags, as("root", client));
     String files = "--cacert ca.crt --cert root.crt --key root.key ";
-    String etcdctl = "etcdctl --dial-timeout 60s --command-timeout 60s --endpoints https://" + client;
+    String etcdctl =
+        "etcdctl --dial-timeout 60s --command-timeout 60s --endpoints https://" + client;
     for (String command : List.of("user add root:pw", "auth enable", "put k v")) {
       assertEquals(0, tools.run(etcdctl + " " + files + command).code(), command);
     }

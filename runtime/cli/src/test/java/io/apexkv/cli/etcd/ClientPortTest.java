@@ -1,21 +1,5 @@
 package io.apexkv.cli.etcd;
 
-import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
-import io.netty.handler.codec.http2.Http2HeadersFrame;
-import io.netty.handler.codec.http2.Http2MultiplexHandler;
-import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.ByteBuf;
-import java.net.InetAddress;
-import java.net.Socket;
-import io.grpc.ClientCall;
 import static io.apexkv.cli.etcd.RawEtcd.bytes;
 import static io.apexkv.cli.etcd.RawEtcd.eventually;
 import static io.apexkv.cli.etcd.RawEtcd.range;
@@ -35,12 +19,28 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -143,19 +143,25 @@ class ClientPortTest {
   /** Each upload stops after 1 MB of its message, and the budget is 16 MiB. */
   @Test
   void unfinishedMessagesAreEvicted() throws Exception {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), URI.create(own.endpoint.url()).getPort())) {
-      socket.setSoTimeout(60_000);
-      var codec = new EmbeddedChannel(Http2FrameCodecBuilder.forClient().build(), new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), URI.create(own.endpoint.url()).getPort())) {
+      socket.setSoTimeout(50_000); // below the ping interval, which would keep the loop alive
+      var codec =
+          new EmbeddedChannel(
+              Http2FrameCodecBuilder.forClient().build(),
+              new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
       List<String> errors = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
         beginUpload(codec, errors);
       }
 
       while (errors.isEmpty()) {
-        for (ByteBuf out = codec.flushOutbound().readOutbound(); out != null; out = codec.readOutbound()) {
+        for (ByteBuf out = codec.flushOutbound().readOutbound();
+            out != null;
+            out = codec.readOutbound()) {
           out.readBytes(socket.getOutputStream(), out.readableBytes()).release();
         }
-        codec.writeInbound(Unpooled.buffer().writeByte(socket.getInputStream().read()));
+        codec.writeInbound(Unpooled.buffer().writeByte(socket.getInputStream().readNBytes(1)[0]));
       }
       assertEquals("etcdserver: too many requests", errors.getFirst());
       client.put("finished", VALUE);
@@ -171,8 +177,10 @@ class ClientPortTest {
           }
         };
     var stream = new Http2StreamChannelBootstrap(codec).handler(trailers).open().getNow();
-    var headers = new DefaultHttp2Headers().method("POST").scheme("http").path("/etcdserverpb.KV/Put");
-    var _ = stream.write(new DefaultHttp2HeadersFrame(headers.set("content-type", "application/grpc")));
+    var headers =
+        new DefaultHttp2Headers().method("POST").scheme("http").path("/etcdserverpb.KV/Put");
+    var _ =
+        stream.write(new DefaultHttp2HeadersFrame(headers.set("content-type", "application/grpc")));
     ByteBuf part = Unpooled.buffer().writeByte(0).writeInt(1_100_000).writeZero(1_000_000);
     var _ = stream.writeAndFlush(new DefaultHttp2DataFrame(part));
   }

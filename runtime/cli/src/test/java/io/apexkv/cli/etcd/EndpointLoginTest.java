@@ -1,6 +1,5 @@
 package io.apexkv.cli.etcd;
 
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import static io.apexkv.cli.etcd.RawEtcd.bytes;
 import static io.apexkv.cli.etcd.RawEtcd.eventually;
 import static io.apexkv.cli.etcd.RawEtcd.statusOf;
@@ -18,6 +17,7 @@ import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.AuthSettings;
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Grant;

@@ -116,7 +116,8 @@ record BlockingKeyspace(HistoryCalls calls) {
   }
 
   /** The changes of one revision, in order. Null if they are unknown, as after an import. */
-  @Nullable List<KeyVersion> changesAt(long revision) throws CallFailed {
+  @Nullable
+  List<KeyVersion> changesAt(long revision) throws CallFailed {
     List<KeyVersion> changes = new ArrayList<>();
     ChangeFeed feed = calls.changes(KeyInterval.all(), revision, false);
     try {

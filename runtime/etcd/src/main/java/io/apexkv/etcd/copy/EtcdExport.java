@@ -29,7 +29,9 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
       source.read(
           status.revision(),
           version -> {
-            if (version.revision() < status.revision() || lastChanges == null || lastChanges.isEmpty()) {
+            if (version.revision() < status.revision()
+                || lastChanges == null
+                || lastChanges.isEmpty()) {
               snapshot.add(version);
             }
             if (version.lease() != 0) {
@@ -42,7 +44,8 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
       for (KeyVersion change : lastChanges == null ? List.<KeyVersion>of() : lastChanges) {
         snapshot.add(change);
       }
-      snapshot.write(status.revision() + (lastChanges == null ? 1 : 0), leaseSeconds, auth, progress);
+      snapshot.write(
+          status.revision() + (lastChanges == null ? 1 : 0), leaseSeconds, auth, progress);
       return new EtcdCopier.Copied(
           status.revision(), status.keys(), leaseSeconds.size(), null, warnings(auth));
     }

@@ -1,10 +1,7 @@
 package io.apexkv.etcd.copy;
 
-import com.google.common.collect.Maps;
-import java.util.concurrent.TimeUnit;
-import java.util.HashMap;
-import java.util.Map;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
@@ -14,10 +11,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Predicate;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps the leases of an imported keyspace alive in the background, until their holders can. Leases
@@ -57,13 +56,16 @@ public final class LeaseKeeper implements AutoCloseable {
         long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         if (calls == null) {
           HistoryCalls found = BlockingKeyspace.find(cluster, keyspace).calls();
-          list(found).forEach(lease -> dueMillis.put(lease, now + lease.leftMillis() - marginMillis(lease)));
+          list(found)
+              .forEach(
+                  lease -> dueMillis.put(lease, now + lease.leftMillis() - marginMillis(lease)));
           calls = found;
         }
 
         List<LeaseState> due = List.copyOf(Maps.filterValues(dueMillis, at -> at <= now).keySet());
         renew(calls, due);
-        due.forEach(lease -> dueMillis.put(lease, now + lease.timeToLiveMillis() - marginMillis(lease)));
+        due.forEach(
+            lease -> dueMillis.put(lease, now + lease.timeToLiveMillis() - marginMillis(lease)));
       } catch (IOException _) {
         // The keyspace is not open yet, or has no leader. Then no lease expires.
       }

@@ -50,7 +50,8 @@ public final class Gateway {
 
   final SharedEvents sharedEvents = new SharedEvents(Gateway::endOfLine, DefaultHttpContent::new);
 
-  private final ReceiveBudget headers = new ReceiveBudget(Runtime.getRuntime().maxMemory() / 32, ConnectionErrors::abort);
+  private final ReceiveBudget headers =
+      new ReceiveBudget(Runtime.getRuntime().maxMemory() / 32, ConnectionErrors::abort);
 
   private final Semaphore channels = new Semaphore(MAX_CHANNELS);
 

@@ -149,7 +149,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
             .map(request.headers()::get)
             .filter(Objects::nonNull)
             .findFirst()
-            .orElse(""), !GatewayRoutes.isProbe(request.uri()));
+            .orElse(""),
+        !GatewayRoutes.isProbe(request.uri()));
   }
 
   private static void disconnect(Channel channel) {

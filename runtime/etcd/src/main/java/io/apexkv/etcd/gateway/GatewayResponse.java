@@ -1,6 +1,5 @@
 package io.apexkv.etcd.gateway;
 
-import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.apexkv.etcd.service.InboundStream;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
@@ -10,9 +9,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpObject;
@@ -93,7 +92,8 @@ final class GatewayResponse {
   }
 
   private ByteBuf writeLeading(ByteBuf bytes) {
-    return SliceWriter.writeLeading(channel, bytes, DefaultHttpContent::new, () -> onDrained.accept(0));
+    return SliceWriter.writeLeading(
+        channel, bytes, DefaultHttpContent::new, () -> onDrained.accept(0));
   }
 
   /** Only the status of the first line is sent. */

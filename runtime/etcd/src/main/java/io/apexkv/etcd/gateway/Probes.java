@@ -1,10 +1,10 @@
 package io.apexkv.etcd.gateway;
 
-import java.util.EnumSet;
 import io.apexkv.console.text.Facts;
 import io.apexkv.etcd.service.HealthCheck;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -20,7 +20,9 @@ record Probes(QueryStringDecoder uri, GatewayResponse answer) {
     }
     boolean isLiveness = path.startsWith("/livez");
     String root = isLiveness ? "/livez" : "/readyz";
-    return (isLiveness ? List.of(HealthCheck.SERIALIZABLE_READ) : EnumSet.complementOf(EnumSet.of(HealthCheck.FREE_SPACE)))
+    return (isLiveness
+            ? List.of(HealthCheck.SERIALIZABLE_READ)
+            : EnumSet.complementOf(EnumSet.of(HealthCheck.FREE_SPACE)))
         .stream().filter(check -> path.equals(root) || path.equals(root + "/" + check)).toList();
   }
 
@@ -68,9 +70,6 @@ record Probes(QueryStringDecoder uri, GatewayResponse answer) {
     boolean isHealthy = reason.isEmpty();
     answer.sendFull(
         isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-        new Facts()
-            .add("health", Boolean.toString(isHealthy))
-            .add("reason", reason)
-            .json());
+        new Facts().add("health", Boolean.toString(isHealthy)).add("reason", reason).json());
   }
 }

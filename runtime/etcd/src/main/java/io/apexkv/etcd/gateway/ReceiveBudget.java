@@ -1,16 +1,16 @@
 package io.apexkv.etcd.gateway;
 
-import java.util.function.Consumer;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 
 /**
- * A memory budget for the parts of requests that channels hold. When it is full, the
- * channels that were charged longest ago are evicted, so new requests always pass. Thread-safe.
+ * A memory budget for the parts of requests that channels hold. When it is full, the channels that
+ * were charged longest ago are evicted, so new requests always pass. Thread-safe.
  */
 public final class ReceiveBudget {
 
@@ -26,8 +26,8 @@ public final class ReceiveBudget {
   private long usedBytes;
 
   public ReceiveBudget(long maxBytes, Consumer<Channel> evict) {
- this.maxBytes = maxBytes;
- this.evict = evict;
+    this.maxBytes = maxBytes;
+    this.evict = evict;
   }
 
   /** Replaces a channel's charge. The caller sets it to 0 when the channel closes. */

@@ -1,9 +1,9 @@
 package io.apexkv.etcd.port;
 
-import io.apexkv.etcd.gateway.ReceiveBudget;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.Gateway;
+import io.apexkv.etcd.gateway.ReceiveBudget;
 import io.apexkv.etcd.gateway.SharedEvents;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.kernel.base.Nullable;
@@ -75,7 +75,12 @@ public final class ClientPort {
    * @param maxMessageBytes the limit of {@link #messages}
    */
   public ClientPort(
-      SocketAddress address, @Nullable EndpointTls tls, Gateway gateway, EventLoopGroup threads, long maxMessageBytes) throws IOException {
+      SocketAddress address,
+      @Nullable EndpointTls tls,
+      Gateway gateway,
+      EventLoopGroup threads,
+      long maxMessageBytes)
+      throws IOException {
     messages = new ReceiveBudget(maxMessageBytes, GrpcStream::evict);
     this.tls = tls;
 

@@ -1,8 +1,8 @@
 package io.apexkv.etcd.port;
 
-import io.apexkv.etcd.gateway.ReceiveBudget;
 import com.google.protobuf.Message;
 import io.apexkv.etcd.gateway.ConnectionErrors;
+import io.apexkv.etcd.gateway.ReceiveBudget;
 import io.apexkv.etcd.gateway.SharedEvents;
 import io.apexkv.etcd.gateway.SliceWriter;
 import io.apexkv.etcd.service.EtcdCaller;
@@ -46,7 +46,7 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
     implements OutboundStream<R> {
 
   private static final Status EVICTED =
- Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
+      Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
 
   private final Channel stream;
   private final MethodDescriptor<Q, R> method;
@@ -172,10 +172,10 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
       return;
     }
     if (received.isReadable()) {
- chargeReceived();
- } else {
- releaseReceived();
- }
+      chargeReceived();
+    } else {
+      releaseReceived();
+    }
     boolean isPaused = !wantsRequest && received.isReadable();
     stream.config().setOption(Http2StreamChannelOption.AUTO_STREAM_FLOW_CONTROL, !isPaused);
     if (hasReceivedAll && !isPaused) {
@@ -339,7 +339,9 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
 
   private ChannelFuture write(ByteBuf data) {
     writeHeaders();
-    ByteBuf rest = SliceWriter.writeLeading(stream, data, DefaultHttp2DataFrame::new, () -> inbound.drained(0));
+    ByteBuf rest =
+        SliceWriter.writeLeading(
+            stream, data, DefaultHttp2DataFrame::new, () -> inbound.drained(0));
     return stream.write(new DefaultHttp2DataFrame(rest));
   }
 

@@ -33,6 +33,8 @@ public record AuthSettings(
       new AuthSettings(false, Secrets.BCRYPT_COST, Duration.ZERO, CommonNames.GRPC_AND_JSON);
 
   boolean logsInByCommonName(EtcdCaller caller) {
-    return caller.isJson() ? commonNames == CommonNames.GRPC_AND_JSON : commonNames != CommonNames.NEVER;
+    return caller.isJson()
+        ? commonNames == CommonNames.GRPC_AND_JSON
+        : commonNames != CommonNames.NEVER;
   }
 }

@@ -1,11 +1,10 @@
 package io.apexkv.etcd.service;
 
-import java.util.SequencedMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -14,7 +13,8 @@ import java.util.function.Consumer;
  * quarters, and large requests and watches seven eighths. So lists block no write, and nothing
  * large blocks a lease renewal.
  *
- * <p>While calls wait for memory or are refused, those whose clients have stopped reading are aborted.
+ * <p>While calls wait for memory or are refused, those whose clients have stopped reading are
+ * aborted.
  */
 final class CallMemoryBudget {
 

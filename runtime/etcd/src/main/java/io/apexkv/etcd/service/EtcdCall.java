@@ -1,6 +1,5 @@
 package io.apexkv.etcd.service;
 
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
@@ -12,6 +11,7 @@ import io.apexkv.client.history.KeyInterval;
 import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -208,6 +208,9 @@ final class EtcdCall<R> {
   HistoryCalls keyspaceForStreaming() {
     return new HistoryCalls(
         (request, then) -> {
+          if (hasEnded) {
+            return;
+          }
           memory.setSending(true);
           whenReady(
               () -> {

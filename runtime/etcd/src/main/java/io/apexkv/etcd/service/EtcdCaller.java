@@ -11,7 +11,8 @@ import io.grpc.Status;
  * @param token the token from Authenticate; else empty
  * @param isJson whether it calls the API through the JSON gateway
  */
-public record EtcdCaller(String subject, String url, boolean needsLeader, String token, boolean isJson) {
+public record EtcdCaller(
+    String subject, String url, boolean needsLeader, String token, boolean isJson) {
 
   public static final Status EXPIRED =
       Status.UNAUTHENTICATED.withDescription("apexkv: the client certificate has expired");
@@ -22,8 +23,8 @@ public record EtcdCaller(String subject, String url, boolean needsLeader, String
 
   /** A caller over gRPC. */
   public EtcdCaller(String subject, String url, boolean needsLeader, String token) {
- this(subject, url, needsLeader, token, false);
- }
+    this(subject, url, needsLeader, token, false);
+  }
 
   EtcdCaller withToken(String other) {
     return new EtcdCaller(subject, url, needsLeader, other, isJson);

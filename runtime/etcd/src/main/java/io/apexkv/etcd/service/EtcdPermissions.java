@@ -1,6 +1,5 @@
 package io.apexkv.etcd.service;
 
-import io.apexkv.kernel.wire.RevisionRequest;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -10,6 +9,7 @@ import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RangeGrant;
 import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

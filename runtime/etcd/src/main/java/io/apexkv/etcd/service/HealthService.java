@@ -64,7 +64,7 @@ record HealthService(ServiceContext served) {
     return switch (check) {
       case DATA_CORRUPTION -> local == null || !local.alarms().contains(Alarm.CORRUPT);
       case FREE_SPACE -> local == null || !local.alarms().contains(Alarm.NOSPACE);
- case SERIALIZABLE_READ -> true;
+      case SERIALIZABLE_READ -> true;
       case LINEARIZABLE_READ -> served.rejection(true) == null;
       case NON_LEARNER -> local == null || !local.isLearner();
     };

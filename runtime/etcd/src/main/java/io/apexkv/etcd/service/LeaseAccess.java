@@ -1,24 +1,24 @@
 package io.apexkv.etcd.service;
 
-import io.apexkv.kernel.wire.FeatureGate;
-import io.apexkv.kernel.wire.RevisionRow;
-import io.apexkv.kernel.wire.ByteRange;
-import java.util.function.Predicate;
-import java.util.List;
-import java.nio.ByteBuffer;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.kernel.users.Permission;
+import io.apexkv.kernel.wire.ByteRange;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
+import io.apexkv.kernel.wire.RevisionRow;
+import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * etcd's rule for leases: a user may use any lease whose keys it may all write, and list the keys
@@ -52,7 +52,8 @@ record LeaseAccess(EtcdCall<?> call) {
           } else if (reads) {
             submitChecked(shared, this::mayReadKeys, then);
           } else if (call.allows(FeatureGate.LEASE_GUARDS)) {
-            submitChecked(guarded(shared), answer -> !hasStatus(answer, RevisionAnswer.LEASE_GUARDED), then);
+            submitChecked(
+                guarded(shared), answer -> !hasStatus(answer, RevisionAnswer.LEASE_GUARDED), then);
           } else {
             submitUnguarded(shared, () -> then.completed(outcome), then);
           }

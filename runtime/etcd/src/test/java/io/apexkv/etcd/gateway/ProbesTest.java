@@ -29,7 +29,8 @@ class ProbesTest {
   void healthReportsAlarms(HealthCheck failed, String uri, int status, String text) {
     EmbeddedChannel channel = new EmbeddedChannel();
     var request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, uri);
-    new Probes(new QueryStringDecoder(uri), new GatewayResponse(channel, request)).respond(Set.of(failed));
+    new Probes(new QueryStringDecoder(uri), new GatewayResponse(channel, request))
+        .respond(Set.of(failed));
     assertEquals(status, channel.<HttpResponse>readOutbound().status().code());
     HttpContent body = channel.readOutbound();
     assertTrue(body.content().toString(UTF_8).contains(text));

@@ -1,9 +1,9 @@
 package io.apexkv.etcd.port;
 
-import io.apexkv.etcd.gateway.ConnectionErrors;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
