@@ -122,9 +122,9 @@ class EtcdCopyEndToEndTest {
     try (LoneEtcd back = new LoneEtcd(place.resolve("back"), file)) {
       assertTrue(before.getKvsList().equals(back.all().getKvsList()), "the keys differ");
       assertEquals(List.of(3000L, 4000L), List.of(back.leaseSeconds(7), back.leaseSeconds(8)));
-      assertEquals(36, back.put("next", 1, 0));
+      assertEquals(37, back.put("next", 1, 0), "the export has added an empty revision");
       back.revoke(7);
-      back.compact(37);
+      back.compact(38);
       assertEquals(3, back.all().getCount());
     }
   }
@@ -144,7 +144,7 @@ class EtcdCopyEndToEndTest {
       assertEquals(last + 1, back.put("next", 1, 0));
       assertEquals(
           List.of("DELETE a 5", "DELETE b 5", "PUT next 6"),
-          back.watch(last).stream()
+          back.watch(last).getEventsList().stream()
               .map(
                   event ->
                       "%s %s %s"
@@ -157,6 +157,21 @@ class EtcdCopyEndToEndTest {
   }
 
   @Test
+  void aWatchFromAnImportedRevisionFailsAsCompacted() throws Exception {
+    etcd.delete("first");
+    load("gap").ended(0).printed("revision 3");
+    assertNull(BlockingKeyspace.find(client::submit, "gap").changesAt(3));
+
+    Path file = place.resolve("gap.db");
+    apex("export", "--etcd-snapshot", "--keyspace", "gap", file.toString()).ended(0);
+    try (LoneEtcd back = new LoneEtcd(place.resolve("back"), file)) {
+      long next = back.put("next", 1, 0);
+      assertEquals(4, back.watch(3).getCompactRevision());
+      assertEquals(next, back.watch(4).getEvents(0).getKv().getModRevision());
+    }
+  }
+
+  @Test
   void leasesDoNotRunDownDuringTheComparison() throws Exception {
     etcd.grant(8, 3000);
     etcd.grant(7, 5);
@@ -164,9 +179,21 @@ class EtcdCopyEndToEndTest {
     Path saved = place.resolve("saved.db");
     etcdctl("snapshot save " + saved);
     AtomicLong comparedNanos = new AtomicLong();
+    AtomicInteger lists = new AtomicInteger();
+    HistorySender counting =
+        (request, then) -> {
+          int kind = request.historyPayload().get(RevisionRequest.CLAUSE_AT);
+          client.submit(
+              request,
+              outcome -> {
+                boolean isOk = outcome instanceof Outcome.Value page && page.bytes()[0] == 0;
+                lists.addAndGet(isOk && kind == RevisionClause.LEASES ? 1 : 0);
+                then.completed(outcome);
+              });
+        };
     EtcdCopier.loadSnapshot(
         saved,
-        target(client::submit, "slow"),
+        target(counting, "slow"),
         (step, keys, _) -> {
           if (step.equals("comparing") && keys == 1) {
             Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(7));
@@ -177,6 +204,7 @@ class EtcdCopyEndToEndTest {
     List<LeaseState> leases = BlockingKeyspace.await(calls::leases);
     long sinceMillis = Duration.ofNanos(System.nanoTime() - comparedNanos.get()).toMillis();
     assertEquals(2, leases.size());
+    assertTrue(lists.get() <= 2, "the leases were listed " + lists + " times");
     for (LeaseState lease : leases) {
       assertTrue(lease.timeToLiveMillis() - lease.leftMillis() < sinceMillis + 1000, "" + lease);
     }

@@ -10,6 +10,7 @@ import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.junit.ClusterInternals;
 import io.apexkv.junit.Faults;
 import io.apexkv.junit.SimulatedCluster;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.world.World;
@@ -49,6 +50,9 @@ final class Simulation {
   UserTable users = UserTable.OPEN;
 
   long usersVersion;
+
+  /** The level that the endpoints see. */
+  int level = Compatibility.PROGRAM_LEVEL;
 
   /** Set once the faults are over. Clients then finish their work. */
   boolean isEnding;

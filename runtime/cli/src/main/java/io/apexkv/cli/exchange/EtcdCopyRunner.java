@@ -1,7 +1,6 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.admin.AdminClient;
-import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -12,14 +11,12 @@ import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.etcd.copy.EtcdCopier;
-import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -62,22 +59,12 @@ final class EtcdCopyRunner {
     }
     EtcdCopier.Copied copied;
     try (ProgressLine line = new ProgressLine(screen)) {
-      EtcdCopier.UserWriter users =
-          (id, change) -> {
-            List<Integer> live = access.histories().names().stream().map(HistoryName::id).toList();
-            var _ =
-                access
-                    .users()
-                    .change(
-                        table ->
-                            change.apply(
-                                live.contains(id) ? EtcdAuth.withoutDropped(table, live) : table));
-            PeerPortUpdate.closeIfOpen(access, keyspace, id);
-          };
+      boolean ownsPeerPort = infoOf(access).contains("apexkv_etcd_keyspace:" + keyspace + "\r\n");
+      EtcdCopier.UserWriter users = new ImportUserWriter(access, ownsPeerPort);
       HistorySender sender = (request, then) -> access.client().submit(request, then);
       copied = source.load(new EtcdCopier.Target(sender, users, keyspace), progress(line));
     }
-    PeerPortUpdate.run(access, keyspace);
+
     return summarize(
         copied,
         new Facts().add("imported", copied.keys()).add("leftOut", 0).add("finished", true),
@@ -122,22 +109,27 @@ final class EtcdCopyRunner {
     }
   }
 
-  /** Asks INFO, which needs only the permission 'monitor'. Version 0.2.0 does not report it. */
+  /** Whether a keyspace has authentication. Version 0.2.0 does not report that. */
   private static boolean hasAuth(ClusterConnection access, int keyspace) {
+    return Pattern.compile("apexkv_etcd_auth_keyspaces:[\\d,]*\\b" + keyspace + "\\b")
+        .matcher(infoOf(access))
+        .find();
+  }
+
+  /** The nodes' replies to INFO. Silence or a refusal must not pass for "no authentication". */
+  private static String infoOf(ClusterConnection access) {
     String replies =
         String.join(
             "",
             AdminClient.fanOut(
                 access.addresses(), node -> AdminClient.of(node, INFO_TIMEOUT).info()));
-    if (replies.isEmpty()) {
+    if (!replies.contains("redis_version:")) {
       throw new UserMistake(
           ExitCodes.FAILED,
-          "no file was made: no node reports whether the keyspace has authentication.",
-          "Export again.");
+          "nothing was copied: no node reports how etcd's authentication is set up.",
+          "Try again. The command needs the permission 'monitor'.");
     }
-    return Pattern.compile("apexkv_etcd_auth_keyspaces:[\\d,]*\\b" + keyspace + "\\b")
-        .matcher(replies)
-        .find();
+    return replies;
   }
 
   private static EtcdCopier.CopyProgress progress(ProgressLine line) {

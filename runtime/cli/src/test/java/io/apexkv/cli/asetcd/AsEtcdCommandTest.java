@@ -9,6 +9,7 @@ import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.AuthSettings;
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.RunningNode;
@@ -175,13 +176,13 @@ class AsEtcdCommandTest {
   @Test
   void tokensExpireOnlyIfTheirFlagIsGiven() {
     assertEquals(
-        AuthSettings.LIKE_ETCD,
+        new AuthSettings(false, 10, Duration.ZERO, CommonNames.GRPC),
         EtcdAuthFlags.of(
             new EtcdFlags(
                 List.of("--auth-token=simple", "--bcrypt-cost=0", "--client-cert-auth"),
                 Map.of())));
     assertEquals(
-        new AuthSettings(false, 12, Duration.ofSeconds(5), false),
+        new AuthSettings(false, 12, Duration.ofSeconds(5), CommonNames.NEVER),
         auth("--auth-token-ttl=5", "--bcrypt-cost=12"));
     assertEquals(Duration.ofMinutes(5), auth("--auth-token-ttl=0").tokenTtl());
     for (String flag :

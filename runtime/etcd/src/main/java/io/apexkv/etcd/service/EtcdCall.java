@@ -11,6 +11,7 @@ import io.apexkv.client.history.KeyInterval;
 import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -77,7 +78,7 @@ final class EtcdCall<R> {
     this.served = served;
     this.caller = caller;
     this.replies = replies;
-    memory = served.memory.new Account();
+    memory = served.memory.new Account(replies::abort);
     unsent = served.sendBuffers.new Buffer(() -> run(this::resume), replies::abort);
   }
 
@@ -206,7 +207,17 @@ final class EtcdCall<R> {
   /** Like {@link #keyspace}, but holds one page at a time, and reads only as fast as the client. */
   HistoryCalls keyspaceForStreaming() {
     return new HistoryCalls(
-        (request, then) -> whenReady(() -> fetch(request, then, this::releaseAnswers)),
+        (request, then) -> {
+          if (hasEnded) {
+            return;
+          }
+          memory.setSending(true);
+          whenReady(
+              () -> {
+                memory.setSending(false);
+                fetch(request, then, this::releaseAnswers);
+              });
+        },
         served.keyspace());
   }
 
@@ -343,6 +354,10 @@ final class EtcdCall<R> {
     served.supervise(this);
   }
 
+  boolean allows(FeatureGate gate) {
+    return gate.isOpenAt(served.leaderStatus().level());
+  }
+
   LeaderTimeouts timeouts() {
     return served.timeouts;
   }
@@ -413,6 +428,12 @@ final class EtcdCall<R> {
     return !hasEnded && replies.isReady() && unsent.accepts(/* isSmall= */ true);
   }
 
+  /** See {@link InboundStream#drained(long)}. */
+  void drained(long bytes) {
+    memory.noteProgress();
+    unsent.add(-bytes);
+  }
+
   void askForRequest() {
     replies.askForRequest();
   }
@@ -446,11 +467,13 @@ final class EtcdCall<R> {
 
   void end(Status status) {
     if (markEnded(status)) {
+      memory.setSending(true);
       replies.end(status);
     }
   }
 
   void close() {
+    memory.setSending(false);
     release(reservedBytes());
     var _ = markEnded(Status.CANCELLED);
   }

@@ -9,6 +9,7 @@ import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RangeGrant;
 import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,6 +43,23 @@ final class EtcdPermissions {
     Range<String> asked = keysOf(text(keys.key()), text(keys.end()));
     // A range that ends before it begins has no keys, so any permission will do.
     return asked.isEmpty() ? !allowed.isEmpty() : allowed.encloses(asked);
+  }
+
+  /** The ranges of all keys that may not be written. */
+  List<KeyInterval> unwritable() {
+    return writable.complement().subRangeSet(Range.atLeast(ZERO)).asRanges().stream()
+        .map(
+            keys ->
+                new KeyInterval(
+                    boundOf(keys.lowerEndpoint()),
+                    boundOf(keys.hasUpperBound() ? keys.upperEndpoint() : ZERO)))
+        .toList();
+  }
+
+  /** Truncates a bound to the protocol's limit, which changes its order with no key. */
+  private static byte[] boundOf(String key) {
+    return key.substring(0, Math.min(key.length(), RevisionRequest.MAX_KEY_BYTES + 1))
+        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** Whether these permissions allow everything that {@code others} do. */

@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.apexkv.client.history.KeyInterval;
+import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserRules;
@@ -172,7 +174,7 @@ class EtcdAuthTest {
 
   @Test
   void onlyAnAssignedCertificateCountsWithoutLoginsByCommonName() {
-    AuthSettings without = new AuthSettings(false, 4, Duration.ZERO, false);
+    AuthSettings without = new AuthSettings(false, 4, Duration.ZERO, CommonNames.NEVER);
     EtcdCaller root = new EtcdCaller("CN=root", "", false, "");
     new CallerAuthorizer(users, root, AuthSettings.LIKE_ETCD).requireRoot();
     CallerAuthorizer refused = new CallerAuthorizer(users, root, without);
@@ -201,8 +203,13 @@ class EtcdAuthTest {
   }
 
   @Test
-  void onlyRootOutlivesADroppedKeyspace() {
-    UserTable both = saved.applyTo(table, 8);
+  void onlyThePeerPortsRootOutlivesADroppedKeyspace() {
+    UserTable both = ClosedPort.follow(saved.applyTo(table, 8), 7);
+    UserTable replaced = EtcdAuth.withoutDropped(ClosedPort.follow(both, 8), List.of(8));
+    assertEquals(List.of(), EtcdAuth.of(replaced, 7).users());
+    UserTable pending = EtcdAuth.withoutDropped(ClosedPort.follow(table, 7, 3), List.of());
+    assertEquals(1, EtcdAuth.of(pending, 7).users().size());
+
     assertEquals(both, EtcdAuth.withoutDropped(both, List.of(7, 8)));
     UserTable left = EtcdAuth.withoutDropped(both, List.of(8));
     assertEquals(EtcdAuth.of(both, 8), EtcdAuth.of(left, 8));
