@@ -12,7 +12,6 @@ import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.service.AuthSettings;
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
@@ -79,7 +78,7 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
             Retention.UNLIMITED,
             allowsStaleReads(),
             EtcdServices.DEFAULT_MAX_TXN_OPS,
-            new AuthSettings(isStrict(), 4, Duration.ZERO, CommonNames.GRPC));
+            new AuthSettings(isStrict(), 4, Duration.ZERO, true));
     services =
         new EtcdServices(
             this,

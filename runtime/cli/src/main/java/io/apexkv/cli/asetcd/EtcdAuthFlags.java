@@ -2,7 +2,6 @@ package io.apexkv.cli.asetcd;
 
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.AuthSettings;
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.server.access.Secrets;
 import java.time.Duration;
 
@@ -32,7 +31,7 @@ final class EtcdAuthFlags {
         cost < MIN_COST ? Secrets.BCRYPT_COST : (int) cost,
         Duration.ofSeconds(
             seconds == 0 && flags.isSet("auth-token-ttl") ? DEFAULT_TTL_SECONDS : seconds),
-        flags.isSet("client-cert-auth") ? CommonNames.GRPC : CommonNames.NEVER);
+        flags.isSet("client-cert-auth"));
   }
 
   private static long number(EtcdFlags flags, String name, int max) {

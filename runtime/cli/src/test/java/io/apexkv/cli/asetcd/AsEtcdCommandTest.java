@@ -9,7 +9,6 @@ import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.AuthSettings;
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.RunningNode;
@@ -182,7 +181,7 @@ class AsEtcdCommandTest {
                 List.of("--auth-token=simple", "--bcrypt-cost=0", "--client-cert-auth"),
                 Map.of())));
     assertEquals(
-        new AuthSettings(false, 12, Duration.ofSeconds(5), CommonNames.NEVER),
+        new AuthSettings(false, 12, Duration.ofSeconds(5), false),
         auth("--auth-token-ttl=5", "--bcrypt-cost=12"));
     assertEquals(Duration.ofMinutes(5), auth("--auth-token-ttl=0").tokenTtl());
     for (String flag :

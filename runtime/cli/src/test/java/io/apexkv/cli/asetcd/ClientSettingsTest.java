@@ -146,27 +146,6 @@ class ClientSettingsTest {
   }
 
   @Test
-  void aCommonNameLogsInOnlyOverGrpc() throws Exception {
-    tools.issue("root", "ca", BOTH);
-    String flags = FILES + "--trusted-ca-file ca.crt --client-cert-auth";
-    start("--listen-client-urls https://" + client + flags, as("root", client));
-    String files = "--cacert ca.crt --cert root.crt --key root.key ";
-    String etcdctl =
-        "etcdctl --dial-timeout 60s --command-timeout 60s --endpoints https://" + client;
-    for (String command : List.of("user add root:pw", "auth enable", "put k v")) {
-      assertEquals(0, tools.run(etcdctl + " " + files + command).code(), command);
-    }
-
-    String gateway = files + "https://" + client;
-    assertTrue(tools.curl(gateway + RANGE).matches("(?s)HTTP/\\S+ 400.*"));
-    if (!TlsTools.IS_CONTROL) { // etcd refuses even a password beside a common name
-      String login = "/v3/auth/authenticate -d {\"name\":\"root\",\"password\":\"pw\"}";
-      String token = tools.curl(gateway + login).replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1");
-      assertTrue(serves(gateway + RANGE + "-H Authorization:" + token));
-    }
-  }
-
-  @Test
   void restrictionsApplyToTheClientAndMetricsPorts() throws Exception {
     tools.issue("app", "ca", "subjectAltName=IP:127.0.0.1,DNS:*.apps.test");
     tools.issue("other", "ca", "subjectAltName=IP:127.0.0.1,DNS:apps.test");

@@ -13,7 +13,6 @@ import io.apexkv.cli.etcd.SeededCallers.Caller;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.service.AuthSettings;
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AuthDisableRequest;
@@ -77,8 +76,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CallersLikeEtcdTest {
 
   private static final int ROUNDS = Integer.getInteger("etcd.rounds", 3);
-  private static final AuthSettings AUTH =
-      new AuthSettings(false, 4, Duration.ofHours(1), CommonNames.GRPC);
+  private static final AuthSettings AUTH = new AuthSettings(false, 4, Duration.ofHours(1), true);
 
   private final SeededRequests draw = new SeededRequests(Long.getLong("etcd.seed", 1));
 

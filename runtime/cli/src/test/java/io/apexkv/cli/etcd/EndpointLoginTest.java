@@ -17,7 +17,6 @@ import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.AuthSettings;
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Grant;
@@ -64,7 +63,7 @@ class EndpointLoginTest {
   @BeforeAll
   static void start() throws Exception {
     own = NodeWithEndpoint.plain(directory);
-    likeEtcd = own.anotherEndpoint(new AuthSettings(false, 4, Duration.ZERO, CommonNames.GRPC));
+    likeEtcd = own.anotherEndpoint(new AuthSettings(false, 4, Duration.ZERO, true));
     eventually(() -> FeatureGate.ETCD_USERS.isOpenAt(own.link.leaderStatus().level()));
     Role.Builder role = Role.newBuilder().setName(bytes("app"));
     for (String key : List.of("a", "b")) {

@@ -149,8 +149,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
             .map(request.headers()::get)
             .filter(Objects::nonNull)
             .findFirst()
-            .orElse(""),
-        !GatewayRoutes.isProbe(request.uri()));
+            .orElse(""));
   }
 
   private static void disconnect(Channel channel) {

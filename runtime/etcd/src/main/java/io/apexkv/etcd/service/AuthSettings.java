@@ -10,31 +10,17 @@ import java.time.Duration;
  *     some keys sees only its own leases, and a stream ends with any permission or its password
  * @param bcryptCost the cost of new password hashes
  * @param tokenTtl how long an unused token stays valid; zero for ever
- * @param commonNames where a certificate's common name selects etcd's user of that name. A
+ * @param logsInByCommonName whether a certificate's common name selects etcd's user of that name. A
  *     certificate that was assigned to a user with ./apex always selects that user.
  */
 public record AuthSettings(
-    boolean isStrict, int bcryptCost, Duration tokenTtl, CommonNames commonNames) {
-
-  /** The protocols in which a common name logs in. */
-  public enum CommonNames {
-    NEVER,
-    /** As in etcd. A browser presents its certificate for any web page that calls the gateway. */
-    GRPC,
-    GRPC_AND_JSON
-  }
+    boolean isStrict, int bcryptCost, Duration tokenTtl, boolean logsInByCommonName) {
 
   /** For a separate endpoint. */
   public static final AuthSettings STRICT =
-      new AuthSettings(true, Secrets.BCRYPT_COST, Duration.ZERO, CommonNames.GRPC_AND_JSON);
+      new AuthSettings(true, Secrets.BCRYPT_COST, Duration.ZERO, true);
 
   /** For an endpoint inside a node. */
   public static final AuthSettings LIKE_ETCD =
-      new AuthSettings(false, Secrets.BCRYPT_COST, Duration.ZERO, CommonNames.GRPC_AND_JSON);
-
-  boolean logsInByCommonName(EtcdCaller caller) {
-    return caller.isJson()
-        ? commonNames == CommonNames.GRPC_AND_JSON
-        : commonNames != CommonNames.NEVER;
-  }
+      new AuthSettings(false, Secrets.BCRYPT_COST, Duration.ZERO, true);
 }

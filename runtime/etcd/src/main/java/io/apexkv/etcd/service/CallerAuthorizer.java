@@ -73,7 +73,7 @@ final class CallerAuthorizer {
     hasInvalidToken = mustLogIn && !caller.token().isEmpty();
     Permissions granted = users.table().permissionsOf(user);
     permissions = mustLogIn ? Permissions.NONE : granted;
-    boolean hasName = settings.logsInByCommonName(caller) && !caller.subject().isEmpty();
+    boolean hasName = settings.logsInByCommonName() && !caller.subject().isEmpty();
     denial = mustLogIn ? loginError(caller, hasName) : EtcdErrors.PERMISSION_DENIED;
     isRoot = permissions.has(Permission.ADMIN) || (known != null && users.isRoot(known));
     if (mustLogIn) {
@@ -277,7 +277,7 @@ final class CallerAuthorizer {
     if (users.isEnabled() && !caller.token().isEmpty()) {
       return ownerOf(Secrets.ofToken(caller.token()), users.table());
     }
-    boolean namesEtcdUser = users.isEnabled() && settings.logsInByCommonName(caller);
+    boolean namesEtcdUser = users.isEnabled() && settings.logsInByCommonName();
     for (Secret commonName : Secrets.ofSubject(caller.subject())) {
       UserRow user = ownerOf(commonName, users.table());
       user = user == null && namesEtcdUser ? users.findUser(commonName.text()) : user;

@@ -9,10 +9,8 @@ import io.grpc.Status;
  * @param url the URL at which it reached the endpoint
  * @param needsLeader whether it wants an error instead of waiting for a leader
  * @param token the token from Authenticate; else empty
- * @param isJson whether it calls the API through the JSON gateway
  */
-public record EtcdCaller(
-    String subject, String url, boolean needsLeader, String token, boolean isJson) {
+public record EtcdCaller(String subject, String url, boolean needsLeader, String token) {
 
   public static final Status EXPIRED =
       Status.UNAUTHENTICATED.withDescription("apexkv: the client certificate has expired");
@@ -21,13 +19,8 @@ public record EtcdCaller(
     token = token.startsWith("Bearer ") ? token.substring("Bearer ".length()) : token;
   }
 
-  /** A caller over gRPC. */
-  public EtcdCaller(String subject, String url, boolean needsLeader, String token) {
-    this(subject, url, needsLeader, token, false);
-  }
-
   EtcdCaller withToken(String other) {
-    return new EtcdCaller(subject, url, needsLeader, other, isJson);
+    return new EtcdCaller(subject, url, needsLeader, other);
   }
 
   /** A token must not reach a log. */

@@ -165,14 +165,14 @@ final class ServiceContext {
       authorizers.clear();
     }
     return authorizers.computeIfAbsent(
-        List.of(caller.subject(), caller.token(), caller.isJson()),
+        List.of(caller.subject(), caller.token()),
         _ -> new CallerAuthorizer(users(), caller, auth));
   }
 
   /** For a caller that has logged in as this user, whatever its credentials are worth by now. */
   CallerAuthorizer authorizerOf(EtcdCaller caller, int user) {
     return authorizers.computeIfAbsent(
-        List.of(caller.subject(), caller.token(), caller.isJson(), user),
+        List.of(caller.subject(), caller.token(), user),
         _ -> new CallerAuthorizer(users(), caller, auth, leaderStatus.users().user(user)));
   }
 

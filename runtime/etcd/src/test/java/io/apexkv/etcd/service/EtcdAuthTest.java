@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.apexkv.client.history.KeyInterval;
-import io.apexkv.etcd.service.AuthSettings.CommonNames;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.Grant;
@@ -174,7 +173,7 @@ class EtcdAuthTest {
 
   @Test
   void onlyAnAssignedCertificateCountsWithoutLoginsByCommonName() {
-    AuthSettings without = new AuthSettings(false, 4, Duration.ZERO, CommonNames.NEVER);
+    AuthSettings without = new AuthSettings(false, 4, Duration.ZERO, false);
     EtcdCaller root = new EtcdCaller("CN=root", "", false, "");
     new CallerAuthorizer(users, root, AuthSettings.LIKE_ETCD).requireRoot();
     CallerAuthorizer refused = new CallerAuthorizer(users, root, without);
