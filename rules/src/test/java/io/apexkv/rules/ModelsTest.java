@@ -136,7 +136,8 @@ class ModelsTest {
     "RetryDecidesAgain, AtMostOnce"
   })
   void eachBugOfTwoPhaseCommitIsFound(String name, String invariant) throws Exception {
-    check(TWO_PHASE_COMMIT, VIOLATED, invariant + " is violated", bug(name));
+    String alone = "INVARIANTS " + invariant; // another invariant may fail in an earlier state
+    check(TWO_PHASE_COMMIT, VIOLATED, invariant + " is violated", bug(name), alone);
   }
 
   @Test
@@ -196,12 +197,12 @@ class ModelsTest {
       throws IOException, InterruptedException {
     String settings = Files.readString(MODELS.resolve(model.name() + ".cfg"));
     for (String line : lines) {
-      String constant = line.substring(0, line.indexOf('='));
+      String constant = line.substring(0, line.indexOf(' ') + 1);
       assertTrue(settings.contains(constant), line);
       settings = settings.replaceFirst(constant + ".*", line);
     }
     String specification = model.name() + ".tla";
-    Files.copy(MODELS.resolve(specification), folder.resolve(specification));
+    Files.write(folder.resolve(specification), Files.readAllBytes(MODELS.resolve(specification)));
     Files.writeString(folder.resolve(model.name() + ".cfg"), settings);
     Path output = folder.resolve("output");
     Process tlc =
