@@ -175,7 +175,7 @@ class AsEtcdCommandTest {
   @Test
   void tokensExpireOnlyIfTheirFlagIsGiven() {
     assertEquals(
-        new AuthSettings(false, 10, Duration.ZERO, true),
+        AuthSettings.LIKE_ETCD,
         EtcdAuthFlags.of(
             new EtcdFlags(
                 List.of("--auth-token=simple", "--bcrypt-cost=0", "--client-cert-auth"),
