@@ -74,10 +74,12 @@ final class FencedClient extends AbstractApexClient {
     if (request.isTransaction()) {
       client.submit(fence.guard(request).within(fenceEra), completion);
     } else if (request.isWrite()) {
-      RepeatableCompletion plain = outcome -> completion.completed(Fence.plain(outcome));
+      Completion plain = outcome -> completion.completed(Fence.plain(outcome));
       client.submit(
           fence.guard(request).within(fenceEra),
-          completion instanceof RepeatableCompletion ? plain : plain::completed);
+          completion instanceof RepeatableCompletion
+              ? (RepeatableCompletion) plain::completed
+              : plain);
     } else {
       client.submit(request, completion);
     }

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  * unknown outcome. It retries through any outage. Callers wait only until the first request has
  * timed out, so closing many locks without a quorum takes one timeout in all.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 final class Releases {
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 

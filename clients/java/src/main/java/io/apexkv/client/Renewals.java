@@ -133,6 +133,7 @@ final class Renewals {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void renew(Transaction renewal, Consumer<OperationResult> listener) {
     if (!isActive()) {
       return;
@@ -142,7 +143,7 @@ final class Renewals {
         client.transactAsync(renewal),
         (@Nullable TransactionResult result, @Nullable Throwable error) -> {
           if (result != null && result.get(0).found()) {
-            if (attempt.nextIsDue() != last.nextIsDue()) {
+            if (attempt != last) { // unless this step is repeated
               last.cancel();
               last = attempt;
             }

@@ -119,7 +119,7 @@ final class Watchdog {
 
   /** Watches a step; false if it has already started. */
   synchronized boolean add(Step step) {
-    if (step.claim == 0 && step != newest && step.newer == null) {
+    if (step.claim == 0 && !step.equals(newest) && step.newer == null) {
       step.older = newest;
       if (newest != null) {
         newest.newer = step;
@@ -135,7 +135,7 @@ final class Watchdog {
     }
     if (step.newer != null) {
       step.newer.older = step.older;
-    } else if (step == newest) {
+    } else if (step.equals(newest)) {
       newest = step.older;
     }
     step.newer = null;

@@ -216,6 +216,7 @@ class ClientRecoveryTest {
       }
     }
 
+    @SuppressWarnings("ModifiedButNotUsed")
     private static void fillHeap() {
       List<byte[]> rows = new ArrayList<>(100_000);
       rows.clear(); // links the method while there is heap
