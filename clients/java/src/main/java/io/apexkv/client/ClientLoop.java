@@ -18,12 +18,14 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -49,6 +51,8 @@ final class ClientLoop implements SocketTransport.Events {
   private static final long MILLI = 1_000_000L;
   private static final long RECOVERY_PAUSE_NANOS = 100 * MILLI;
   private static final int ACTIONS_A_TURN = 1024;
+  private static final AtomicReferenceFieldUpdater<PendingRequest, Outcome> FIRST_OUTCOME =
+      AtomicReferenceFieldUpdater.newUpdater(PendingRequest.class, Outcome.class, "first");
 
   private final ClientSettings settings;
   private final Supplier<byte[]> login;
@@ -168,8 +172,10 @@ final class ClientLoop implements SocketTransport.Events {
     private final Completion completion;
     private final boolean isRepeatable;
     private final long startNanos;
-    private volatile @Nullable Outcome answer;
-    private volatile @Nullable Outcome reported;
+    volatile @Nullable Outcome first;
+
+    /** Published by the step's claim. */
+    private boolean wasReported;
 
     PendingRequest(ClientRequest request, long timeoutNanos, Completion completion) {
       watchdog.super();
@@ -189,39 +195,34 @@ final class ClientLoop implements SocketTransport.Events {
 
     @Override
     public void completed(Outcome outcome) {
-      if (answer == null) {
-        answer = outcome;
+      if (FIRST_OUTCOME.compareAndSet(this, null, outcome)) {
         run();
-        if (reported instanceof Outcome.Unknown) {
-          request.completeLate(outcome);
-        }
+      } else {
+        request.completeLate(outcome);
       }
     }
 
     @Override
     boolean isDue() {
-      return reported != null
+      return wasReported
           || (isRepeatable && clockNanos() - startNanos - Watchdog.GRACE_NANOS >= timeoutNanos);
     }
 
     @Override
     void perform() {
-      Outcome outcome = reported;
-      if (outcome == null) {
-        outcome = answer;
-        if (outcome == null) {
-          actions.remove(this);
-          outcome =
-              request.unanswered(
-                  ErrorCause.TIMEOUT.message(
-                      "no answer came in time; the client is overloaded, or a callback blocks it"));
-        }
-        reported = outcome;
+      if (first == null) {
+        actions.remove(this);
+        String why = "no answer came in time; the client is overloaded, or a callback blocks it";
+        FIRST_OUTCOME.compareAndSet(
+            this, null, request.unanswered(ErrorCause.TIMEOUT.message(why)));
+      }
+      if (!wasReported) {
+        wasReported = true;
         release(bytes);
       } else if (!isRepeatable) {
         return;
       }
-      completion.completed(outcome);
+      completion.completed(Objects.requireNonNull(first));
     }
   }
 
