@@ -58,9 +58,8 @@ public final class ApexLockProvider implements ExtensibleLockProvider {
   }
 
   /** A time to live, rounded up to whole milliseconds and at least 1 ms. */
-  private static Duration until(Instant time) {
-    return Duration.ofMillis(
-        Math.max(0, Duration.between(ClockProvider.now(), time).toMillis()) + 1);
+  private static Duration ttl(Duration time) {
+    return Duration.ofMillis(Math.max(0, time.minusNanos(1).toMillis()) + 1);
   }
 
   private final class HeldLock extends AbstractSimpleLock {
@@ -76,7 +75,7 @@ public final class ApexLockProvider implements ExtensibleLockProvider {
     }
 
     Optional<SimpleLock> store(Transaction condition) {
-      return transact(condition.put(key, owner, until(lockConfiguration.getLockAtMostUntil())))
+      return transact(condition.put(key, owner, ttl(lockConfiguration.getLockAtMostFor())))
           ? Optional.of(this)
           : Optional.empty();
     }
@@ -91,7 +90,7 @@ public final class ApexLockProvider implements ExtensibleLockProvider {
           () -> {
             Transaction ifOwned = new Transaction().ifValue(key, owner);
             return earliest.isAfter(ClockProvider.now())
-                ? ifOwned.expire(key, until(earliest))
+                ? ifOwned.expire(key, ttl(Duration.between(ClockProvider.now(), earliest)))
                 : ifOwned.delete(key);
           },
           lockConfiguration.getLockAtMostFor());

@@ -105,6 +105,15 @@ class SimulatedAdaptersTest {
     assertFreeAfterHealing(cluster);
   }
 
+  /** Otherwise a seed would not repeat, because the length of a pause depends on the TTL. */
+  @ApexTest
+  void theTtlDoesNotDependOnTheRealClock(ApexClient client, SimulatedCluster cluster) {
+    var job = new LockConfiguration(Instant.EPOCH.minus(HOUR), "job", HOUR, Duration.ZERO);
+    assertTrue(new ApexLockProvider(client, "").lock(job).isPresent());
+    cluster.advance(Duration.ofSeconds(1));
+    assertTrue(client.get("job").isPresent());
+  }
+
   @Tag("full")
   @Tag("long")
   @ApexTest(seeds = 20, faults = Faults.ALL)
