@@ -58,6 +58,7 @@ public final class ApexAutoConfiguration {
   @ConditionalOnMissingBean(ApexClient.class)
   static class ClientConfiguration {
     @Bean
+    @Lazy // a test may replace the client with a mock, and configure no cluster
     ClientHandle apexClientHandle(
         ApexProperties properties, Optional<LocalNode> node, ObjectProvider<SslBundles> bundles) {
       return node.map(local -> local.client().get())
@@ -126,11 +127,11 @@ public final class ApexAutoConfiguration {
       if (node == null || !properties.servers().isEmpty()) {
         return null;
       }
-      List<?> applied =
-          shared.isPresent() ? shared.get().startedWith().clientSettings() : List.of();
       Supplier<ClientHandle> client =
           () -> {
-            if (applied.equals(properties.clientSettings())) {
+            // A shared node outlives this context, but the context's elections and watches must
+            // not.
+            if (shared.isEmpty() && !properties.customizesClient()) {
               return new ClientHandle(node.client(), false);
             }
             ApexClientBuilder builder = node.clientBuilder();

@@ -3,7 +3,6 @@ package io.apexkv.spring;
 import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -34,11 +33,8 @@ record ApexProperties(
       @Nullable Integer partitions,
       boolean crossPartitionTransactions) {}
 
-  /** The values that {@link #customize} uses; empty if it changes nothing. */
-  List<?> clientSettings() {
-    return timeout == null && password == null
-        ? List.of()
-        : Arrays.asList(timeout, username, password);
+  boolean customizesClient() {
+    return timeout != null || password != null;
   }
 
   void customize(ApexClientBuilder client) {

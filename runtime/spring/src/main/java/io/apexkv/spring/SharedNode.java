@@ -55,10 +55,6 @@ final class SharedNode implements AutoCloseable {
     return Objects.requireNonNull(node);
   }
 
-  synchronized ApexProperties startedWith() {
-    return startedWith;
-  }
-
   @Override
   public synchronized void close() {
     if (--contexts == 0) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.embedded.ApexNode;
 import io.apexkv.embedded.ApexNodeException;
@@ -107,7 +108,14 @@ class ApexAutoConfigurationTest {
     embedded()
         .run(
             first -> {
-              embedded().run(second -> second.getBean(ApexClient.class).put("k", "v"));
+              embedded()
+                  .run(
+                      second -> {
+                        ApexClient client = second.getBean(ApexClient.class);
+                        client.put("k", "v");
+                        second.close(); // must end its watches and elections
+                        assertThrows(FailedException.class, () -> client.get("k"));
+                      });
               assertEquals(Optional.of("v"), first.getBean(ApexClient.class).get("k"));
               embedded()
                   .withPropertyValues("apexkv.embedded.partitions=2")
@@ -141,6 +149,19 @@ class ApexAutoConfigurationTest {
                 assertTrue(
                     List.of(beans.getDependentBeans("apexLocalNode")).contains("apexClientHandle"));
               });
+    }
+  }
+
+  /** Replaces the bean as {@code @MockitoBean} does. */
+  @Test
+  void aMockedClientNeedsNoCluster() {
+    try (ApexClient mock = ApexClient.connect("127.0.0.1:1")) {
+      runner
+          .withInitializer(
+              context ->
+                  context.addBeanFactoryPostProcessor(
+                      beans -> beans.registerSingleton("apexClient", mock)))
+          .run(context -> assertSame(mock, context.getBean(ApexClient.class)));
     }
   }
 
