@@ -27,7 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -88,6 +90,12 @@ public abstract class AbstractApexClient implements ApexClient {
   /** A monotonic clock. It stands still by default, so that only {@link #after} measures time. */
   protected long nanoTime() {
     return 0;
+  }
+
+  /** Waits for a lock that another thread holds, by this client's clock. */
+  protected boolean tryLockLocally(ReentrantLock lock, long timeoutNanos)
+      throws InterruptedException {
+    return lock.tryLock(timeoutNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Runs a short task that does not block, after the core has finished its current input. */

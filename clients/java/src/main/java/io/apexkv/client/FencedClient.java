@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 
@@ -103,6 +104,12 @@ final class FencedClient extends AbstractApexClient {
   @Override
   protected void runListener(Runnable listener) {
     client.runListener(listener);
+  }
+
+  @Override
+  protected boolean tryLockLocally(ReentrantLock lock, long timeoutNanos)
+      throws InterruptedException {
+    return client.tryLockLocally(lock, timeoutNanos);
   }
 
   @Override

@@ -72,7 +72,7 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
       return enterInterruptibly(timeout);
     }
     long startNanos = client.nanoTime();
-    return local.tryLock(time, unit)
+    return client.tryLockLocally(local, timeout.toNanos())
         && enterInterruptibly(timeout.minusNanos(client.nanoTime() - startNanos));
   }
 

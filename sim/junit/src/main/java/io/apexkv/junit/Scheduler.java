@@ -24,13 +24,14 @@ final class Scheduler {
   /** The JVM wakes a monitor's waiter asynchronously, so it gets this many polls to continue. */
   private static final int MONITOR_POLLS = 100;
 
-  /** A task that sleeps this long in one turn probably polls for something that can't happen. */
+  /** Tasks that sleep this long in total probably poll for something that needs simulated time. */
   private static final long MAX_SLEEP_NANOS = 10_000_000_000L;
 
   private final Object lock;
   private final Luck luck;
   private final List<TaskThread> tasks = new CopyOnWriteArrayList<>();
   private long turns;
+  private long sleptNanos;
 
   Scheduler(Object lock, Luck luck) {
     this.lock = lock;
@@ -109,7 +110,6 @@ final class Scheduler {
    * decides the order.
    */
   private void awaitBlocked(int monitorPolls) {
-    long sleptNanos = 0;
     // One pass is not atomic: a task may wake another one that the pass has seen already.
     for (int quietPasses = 0; quietPasses < 2; ) {
       List<WaitState> states = statesInApplication();
@@ -124,10 +124,10 @@ final class Scheduler {
       } else {
         quietPasses++;
       }
-      if (sleptNanos > MAX_SLEEP_NANOS) {
+      if (isAsleep && sleptNanos > MAX_SLEEP_NANOS) {
         throw new AssertionError(
-            "The test is stuck: a task has slept for 10 real seconds, while simulated time stood"
-                + " still. Call cluster.advance instead of Thread.sleep.");
+            "The test is stuck: its tasks have slept for 10 real seconds, while simulated time"
+                + " stood still. Call cluster.advance instead of Thread.sleep.");
       }
     }
   }

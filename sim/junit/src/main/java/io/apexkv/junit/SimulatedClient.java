@@ -13,6 +13,7 @@ import io.apexkv.kernel.wire.FeatureGate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ObjLongConsumer;
 
 /** The production client's session and retry core, on the simulated network and in its time. */
@@ -65,6 +66,16 @@ final class SimulatedClient extends AbstractApexClient {
         .later(
             TimeUnit.NANOSECONDS.convert(delay), () -> process.execute(() -> over.complete(null)));
     return over;
+  }
+
+  @Override
+  protected boolean tryLockLocally(ReentrantLock lock, long timeoutNanos)
+      throws InterruptedException {
+    if (cluster.scheduler().currentTask() == null) {
+      return super.tryLockLocally(lock, timeoutNanos);
+    }
+    cluster.time().waitInterruptiblyFor(() -> !lock.isLocked(), timeoutNanos);
+    return lock.tryLock();
   }
 
   @Override

@@ -176,7 +176,15 @@ public final class SimulatedCluster implements AutoCloseable {
 
   /** {@linkplain #spawn Spawns} tasks, and waits until all have returned. */
   public void runConcurrently(Task... tasks) {
-    Arrays.stream(tasks).map(this::spawn).toList().forEach(CompletableFuture::join);
+    try {
+      for (CompletableFuture<Void> task : Arrays.stream(tasks).map(this::spawn).toList()) {
+        time.waitInterruptiblyFor(task::isDone, SimulatedTime.NO_TIMEOUT);
+        task.join();
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("The test was interrupted while it waited for tasks.", interrupted);
+    }
   }
 
   /**

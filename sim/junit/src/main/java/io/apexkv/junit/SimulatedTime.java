@@ -117,6 +117,7 @@ final class SimulatedTime {
           "The test is stuck: it has waited for "
               + patience.toSeconds()
               + " simulated seconds. Look for a lock that nobody releases, or an endless retry."
+              + (listenersAreTasks ? " Or a task waits in real time, as for an executor." : "")
               + " If it must wait longer, call cluster.waitAtMost(time).",
           null);
     }

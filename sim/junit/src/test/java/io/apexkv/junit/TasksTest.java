@@ -1,6 +1,7 @@
 package io.apexkv.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -195,6 +197,43 @@ class TasksTest {
                 var _ = client.getAsync("k");
               }
             });
+  }
+
+  @Test
+  @Tag("full")
+  @Tag("long")
+  void pollingWithSleepsIsStuck() {
+    assertStuck(
+        client ->
+            () -> {
+              for (int i = 0; i < 30 && client.get("k").isEmpty(); i++) {
+                Thread.sleep(SECOND);
+              }
+            });
+  }
+
+  @ApexTest
+  void aJUnitTimeoutEndsTheWaitForTasks(SimulatedCluster cluster) {
+    Thread test = Thread.currentThread();
+    assertThrows(
+        AssertionError.class,
+        () -> cluster.runConcurrently(test::interrupt, () -> cluster.advance(SECOND)));
+    assertTrue(Thread.interrupted());
+  }
+
+  @ApexTest
+  void aSharedLockTimesOutInSimulatedTime(ApexClient client, SimulatedCluster cluster) {
+    FencedLock lock = client.reentrantLock("lock");
+    assertTrue(lock.tryLock());
+    CompletableFuture<Void> waiter =
+        cluster.spawn(
+            () -> {
+              assertFalse(lock.tryLock(4, TimeUnit.SECONDS));
+              assertTrue(lock.tryLock(4, TimeUnit.SECONDS));
+            });
+    cluster.advance(Duration.ofSeconds(5));
+    lock.unlock();
+    waiter.join();
   }
 
   private static void assertStuck(Function<ApexClient, Task> task) {
