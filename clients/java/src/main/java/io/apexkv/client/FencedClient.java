@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 
@@ -74,10 +75,12 @@ final class FencedClient extends AbstractApexClient {
     if (request.isTransaction()) {
       client.submit(fence.guard(request).within(fenceEra), completion);
     } else if (request.isWrite()) {
-      RepeatableCompletion plain = outcome -> completion.completed(Fence.plain(outcome));
+      Completion plain = outcome -> completion.completed(Fence.plain(outcome));
       client.submit(
           fence.guard(request).within(fenceEra),
-          completion instanceof RepeatableCompletion ? plain : plain::completed);
+          completion instanceof RepeatableCompletion
+              ? (RepeatableCompletion) plain::completed
+              : plain);
     } else {
       client.submit(request, completion);
     }
@@ -101,6 +104,12 @@ final class FencedClient extends AbstractApexClient {
   @Override
   protected void runListener(Runnable listener) {
     client.runListener(listener);
+  }
+
+  @Override
+  protected boolean tryLockLocally(ReentrantLock lock, long timeoutNanos)
+      throws InterruptedException {
+    return client.tryLockLocally(lock, timeoutNanos);
   }
 
   @Override
