@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A node's report of corruption, scrubs, SSTables, lagging peers and blocked keys: the payload of
+ * A node's report of corruption, scrubs, storage, lagging peers and blocked keys: the payload of
  * REPAIRS in {@code docs/reference/wire-protocol.md}. Counts are since process start.
  *
  * @param damages unrepaired corruption, oldest first; at most {@link #MAX_DAMAGES}
@@ -25,7 +25,8 @@ public record RepairReport(
     LsmStats tables,
     List<CorruptRange> ranges,
     TxnReport transactions,
-    List<BrokenLink> brokenLinks) {
+    List<BrokenLink> brokenLinks,
+    DiskUsage disk) {
 
   public static final int MAX_DAMAGES = 1024;
 
@@ -92,7 +93,8 @@ public record RepairReport(
         LsmStats.NONE,
         List.of(),
         TxnReport.NONE,
-        List.of());
+        List.of(),
+        DiskUsage.UNKNOWN);
   }
 
   /** Returns a copy with these LSM statistics. */
@@ -107,7 +109,8 @@ public record RepairReport(
         others,
         ranges,
         transactions,
-        brokenLinks);
+        brokenLinks,
+        disk);
   }
 
   /** Returns a copy with these transaction statistics. */
@@ -122,7 +125,8 @@ public record RepairReport(
         tables,
         ranges,
         others,
-        brokenLinks);
+        brokenLinks,
+        disk);
   }
 
   /** Returns a copy with these broken links. */
@@ -137,7 +141,24 @@ public record RepairReport(
         tables,
         ranges,
         transactions,
-        links);
+        links,
+        disk);
+  }
+
+  /** Returns a copy with this disk usage. */
+  public RepairReport withDisk(DiskUsage usage) {
+    return new RepairReport(
+        found,
+        repaired,
+        damages,
+        scrubs,
+        laggingPeers,
+        diskHangs,
+        tables,
+        ranges,
+        transactions,
+        brokenLinks,
+        usage);
   }
 
   /** Returns a copy with as many of these ranges as fit. */
@@ -156,7 +177,8 @@ public record RepairReport(
         tables,
         all.subList(0, count),
         transactions,
-        brokenLinks);
+        brokenLinks,
+        disk);
   }
 
   /** The number of unrepaired corruptions, including unlisted ones. */
@@ -176,6 +198,7 @@ public record RepairReport(
                 + damages.size() * DAMAGE_BYTES
                 + rangesBytes
                 + transactions.bytes()
+                + DiskUsage.BYTES
                 + Integer.BYTES * (1 + 2 * brokenLinks.size()));
     out.putLong(found).putLong(repaired).putLong(scrubs.ended()).put(flag(scrubs.isRunning()));
     out.putLong(scrubs.readBytes()).putLong(scrubs.totalBytes()).putLong(scrubs.ageMillis());
@@ -189,12 +212,14 @@ public record RepairReport(
     tables.encode(out.put(flag(diskHangs)));
     out.putInt(ranges.size());
     ranges.forEach(range -> range.encode(out));
-    if (!transactions.equals(TxnReport.NONE) || !brokenLinks.isEmpty()) {
+    boolean hasLastFields = !brokenLinks.isEmpty() || disk.isKnown();
+    if (!transactions.equals(TxnReport.NONE) || hasLastFields) {
       transactions.encode(out);
     }
-    if (!brokenLinks.isEmpty()) {
+    if (hasLastFields) {
       out.putInt(brokenLinks.size());
       brokenLinks.forEach(link -> out.putInt(link.peer()).putInt(link.relay()));
+      disk.encode(out);
     }
     return out.flip().slice();
   }
@@ -230,7 +255,8 @@ public record RepairReport(
           LsmStats.decode(in),
           ranges(in),
           TxnReport.decode(in),
-          brokenLinks(in));
+          brokenLinks(in),
+          DiskUsage.decode(in));
     } catch (BufferUnderflowException tooShort) {
       return null;
     }

@@ -2,7 +2,7 @@ package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.Lifecycle;
-import io.apexkv.kernel.LsmStats;
+import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Handles SCRUB and GET_REPAIRS. The latter also works during recovery, which finds most damage.
@@ -29,7 +30,7 @@ public final class RepairRequests implements CommandHandler {
   private final LaggingPeers lags;
   private final Outbox outbox;
   private final DiskRoom disk;
-  private final Supplier<LsmStats> tables;
+  private final UnaryOperator<RepairReport> withStorage;
   private final Supplier<List<CorruptRange>> ranges;
   private final TxnReporter transactions;
   private final BooleanSupplier beginScrub;
@@ -41,13 +42,13 @@ public final class RepairRequests implements CommandHandler {
       Outbox outbox,
       DiskRoom disk,
       RepairTracker repairs,
-      Supplier<LsmStats> tables,
+      UnaryOperator<RepairReport> withStorage,
       Supplier<List<CorruptRange>> ranges,
       TxnReporter transactions,
       BooleanSupplier beginScrub) {
     this.transactions = transactions;
     this.ranges = ranges;
-    this.tables = tables;
+    this.withStorage = withStorage;
     this.disk = disk;
     this.life = life;
     this.beginScrub = beginScrub;
@@ -70,9 +71,8 @@ public final class RepairRequests implements CommandHandler {
     } else {
       boolean isQueued = isScrub && !beginScrub.getAsBoolean();
       ByteBuffer report =
-          repairs
-              .report(lags.tooSlow(), disk.hangs(), isQueued)
-              .with(tables.get())
+          withStorage
+              .apply(repairs.report(lags.tooSlow(), disk.hangs(), isQueued))
               .with(transactions.reportFor(request))
               .withRanges(ranges.get())
               .withBrokenLinks(outbox.brokenLinks())

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.store.snapshot.SnapshotSpace;
+import io.apexkv.kernel.store.snapshot.SnapshotNeeds;
 import io.apexkv.kernel.store.wal.LogLimit;
 
 /**
@@ -9,12 +9,15 @@ import io.apexkv.kernel.store.wal.LogLimit;
  * they can shorten the log: with space for them and two segments, deletions can always continue.
  *
  * <pre>
- * snapshots   one file of each group, and one more        SnapshotSpace
+ * snapshots   one file of each group, and one more        SnapshotNeeds
  * SSTables    those of all groups, and those of the largest once more
  * the rest    three segments beyond the log's budget      deletions, and the preallocated segment
  *             two thirds of what is left                  the budget, at most the configured one
  *             the last third                              parked files, slow snapshots, new data
  * </pre>
+ *
+ * <p>It is a pure function of the limits and the arguments of {@link #divide}. The results replace
+ * the previous ones in this object, because a node divides in its write path without allocating.
  */
 final class DiskBudget {
   /** The log's first segment is partly obsolete, one is for deletions, and one is preallocated. */
@@ -36,7 +39,6 @@ final class DiskBudget {
   private long missingBytes;
   private boolean mustShrinkLog;
   private boolean isScarce;
-  private boolean awaitsCompaction;
 
   /** The budget for a disk of unknown size. */
   DiskBudget(Limits limits) {
@@ -51,7 +53,7 @@ final class DiskBudget {
    * @param logBytes the current size of the log's files
    * @param dueBytes the space that SSTables and MVCC deletions may need temporarily
    */
-  void divide(long newCapacityBytes, long logBytes, long dueBytes, SnapshotSpace snapshots) {
+  void divide(long newCapacityBytes, long logBytes, long dueBytes, SnapshotNeeds snapshots) {
     capacityBytes = newCapacityBytes;
     restBytes = capacityBytes - snapshots.usualBytes() - dueBytes;
     long segments = (restBytes / segmentBytes - SEGMENTS_BEYOND_BUDGET) * 2 / 3;
@@ -95,15 +97,6 @@ final class DiskBudget {
   /** Whether the data fits, but must not grow until the log has released files. */
   boolean mustShrinkLog() {
     return mustShrinkLog && !isFull();
-  }
-
-  /** Whether the {@link DeletionThrottle} holds writes back. */
-  boolean awaitsCompaction() {
-    return awaitsCompaction && isFull();
-  }
-
-  void setAwaitsCompaction(boolean awaits) {
-    awaitsCompaction = awaits;
   }
 
   /** The space that the data and its reserves may still take before the disk {@link #isFull}. */

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DiskUsage;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Lifecycle;
@@ -15,6 +16,7 @@ import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.lsm.TableSpaceBudget;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.store.snapshot.SnapshotNeeds;
 import io.apexkv.kernel.store.snapshot.SnapshotSpace;
 import io.apexkv.kernel.store.snapshot.SnapshotSpaceBudget;
 import io.apexkv.kernel.store.superblock.Superblock;
@@ -59,6 +61,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   private final DiskSpace space;
   private final Wal wal;
   private final SnapshotSpace snapshots;
+  private final SnapshotNeeds needs;
   private final Ballast ballast;
   private final IncomingSnapshotGrowth growth;
   private final Supplier<Groups> groups;
@@ -76,6 +79,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   private long sessionsAtNanos = Long.MIN_VALUE;
   private long ballastAtNanos = Long.MIN_VALUE;
   private boolean isBusy;
+  private boolean isThrottled;
 
   /**
    * As of the last measurement: the peak space of SSTables, and the part reserved as working space.
@@ -122,6 +126,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     this.plan = plan;
     this.wal = wal;
     this.snapshots = snapshots;
+    needs = snapshots.needs();
     this.groups = groups;
     this.halt = halt;
     space = disk.space();
@@ -153,12 +158,11 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
       measure();
     }
     divide();
-    plan.setAwaitsCompaction(
+    isThrottled =
         workBytes > 0
             && plan.isFull()
             && spareBytes() < workBytes
-            && throttle.isAhead(
-                nowNanos, lsm.get().progress(), lsm.get().memoryBytes(), workBytes));
+            && throttle.isAhead(nowNanos, lsm.get().progress(), lsm.get().memoryBytes(), workBytes);
     isReplaying = isReplaying && (!life.isRecovered() || mayReplay());
     limitLog();
     if (logBytes() == 0 && plan.isFull()) {
@@ -166,6 +170,11 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     } else if (!isBusy && !isReplaying) {
       adjustBallast();
     }
+  }
+
+  /** Whether the {@link DeletionThrottle} holds writes back. */
+  boolean awaitsCompaction() {
+    return isThrottled && plan.isFull();
   }
 
   /** Measures the space that all groups need. */
@@ -197,12 +206,11 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
   /** The space to reserve for snapshots, memtable flushes, compactions and MVCC deletions. */
   private long usualBytes() {
-    long minBytes = snapshots.minBytes();
+    long minBytes = needs.minBytes();
     long bytes =
         workBytes > 0
-            ? snapshots.usualBytes() + workBytes
-            : Math.min(
-                snapshots.usualBytes(), minBytes + Math.max(minBytes / 64, BALLAST_STEP_BYTES));
+            ? needs.usualBytes() + workBytes
+            : Math.min(needs.usualBytes(), minBytes + Math.max(minBytes / 64, BALLAST_STEP_BYTES));
     return bytes + promisedBytes();
   }
 
@@ -210,7 +218,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     long otherBytes = space.bytes() - logBytes() - heldBytes();
     long parkedBytes = otherBytes - space.bytes(FileId.Kind.SUPERBLOCK);
     long roomBytes = space.capacityBytes() - 2L * Superblock.FILE_BYTES - parkedBytes;
-    plan.divide(roomBytes, logBytes(), dueTableBytes() + promisedBytes(), snapshots);
+    plan.divide(roomBytes, logBytes(), dueTableBytes() + promisedBytes(), needs);
   }
 
   /** The space for deleting all MVCC keys. That is one entry, so no throttle can pace it. */
@@ -321,7 +329,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   /** The log's files do not count: it may take two rounds of snapshots to free the last one. */
   private void addBallast() {
     long hysteresisBytes = promisedBytes() / 3; // or each write would add a ballast file
-    long neededBytes = snapshots.minBytes() + workBytes + promisedBytes() - hysteresisBytes;
+    long neededBytes = needs.minBytes() + workBytes + promisedBytes() - hysteresisBytes;
     long freeBytes = freeBytes() - missingLogBytes();
     long bytes = Math.min(usualBytes() - heldBytes(), freeBytes);
     if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {
@@ -381,7 +389,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     measure();
     divide();
     long roomBytes = plan.capacityBytes() + space.bytes(FileId.Kind.TABLE) - plan.minLogBytes();
-    return maxTableBytes + 2 * tableBytes + snapshots.roundBytes() <= roomBytes;
+    return maxTableBytes + 2 * tableBytes + needs.roundBytes() <= roomBytes;
   }
 
   @Override
@@ -420,7 +428,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
   /** The space that the next snapshot does not need, as of the last measurement. */
   private long spareBytes() {
-    return heldBytes() + freeBytes() - snapshots.minBytes() - snapshots.inFlightBytes();
+    return heldBytes() + freeBytes() - needs.minBytes() - snapshots.inFlightBytes();
   }
 
   /** Whether writes or a fetch wait for the log to drop a segment and delete an excess file. */
@@ -437,5 +445,26 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   @Override
   public long writableBytes() {
     return space.isKnown() ? plan.writableBytes() : LsmStats.UNKNOWN;
+  }
+
+  /** The unwritten tails of sparse tables count as reserve. Corrupt files may be too short. */
+  DiskUsage usage() {
+    if (!space.isKnown() || !life.isRecovered()) {
+      return DiskUsage.UNKNOWN;
+    }
+    long holeBytes = lsm.get().holeBytes();
+    long tableBytes = space.bytes(FileId.Kind.TABLE) - holeBytes;
+    long liveTableBytes = Math.min(tableBytes, lsm.get().liveBytes() - lsm.get().garbageBytes());
+    long snapshotBytes = space.bytes(FileId.Kind.SNAPSHOT);
+    long liveSnapshotBytes = Math.min(snapshotBytes, snapshots.liveBytes());
+    long keptFreeBytes =
+        Math.clamp(plan.capacityBytes() - plan.restBytes() - heldBytes(), 0, space.freeBytes());
+    return new DiskUsage(
+        liveTableBytes + liveSnapshotBytes,
+        tableBytes - liveTableBytes,
+        logBytes() + space.bytes(FileId.Kind.PARKED) + space.bytes(FileId.Kind.SUPERBLOCK),
+        snapshotBytes - liveSnapshotBytes,
+        ballast.bytes() + keptFreeBytes + holeBytes,
+        space.freeBytes() - keptFreeBytes);
   }
 }

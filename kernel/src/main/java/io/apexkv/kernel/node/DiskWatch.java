@@ -39,6 +39,7 @@ final class DiskWatch implements DiskRoom {
 
   private final Limits limits;
   private final DiskBudget plan;
+  private final DiskSpaceManager space;
   private final Lifecycle life;
   private final TraceQueue traces;
   private final Snapshots snapshots;
@@ -67,6 +68,7 @@ final class DiskWatch implements DiskRoom {
   DiskWatch(
       Limits limits,
       DiskBudget plan,
+      DiskSpaceManager space,
       Lifecycle life,
       TraceQueue traces,
       Wal wal,
@@ -79,6 +81,7 @@ final class DiskWatch implements DiskRoom {
     this.groups = groups;
     this.limits = limits;
     this.plan = plan;
+    this.space = space;
     eighth = limits.walSegmentBytes() / 8;
   }
 
@@ -111,9 +114,13 @@ final class DiskWatch implements DiskRoom {
 
   /** See {@link io.apexkv.kernel.replica.LogView#graceBytes}. */
   long graceBytes(long nowNanos) {
-    return snapshots.willFreeLog(nowNanos) && !plan.mustShrinkLog() && !plan.awaitsCompaction()
+    return snapshots.willFreeLog(nowNanos) && !plan.mustShrinkLog() && !awaitsCompaction()
         ? plan.graceBytes()
         : 0;
+  }
+
+  boolean awaitsCompaction() {
+    return space.awaitsCompaction();
   }
 
   DiskBudget plan() {
@@ -209,7 +216,7 @@ final class DiskWatch implements DiskRoom {
     boolean isStuck = isUsedUp && !snapshots.willFreeLog(nowNanos);
     isOverBudget =
         isStuck
-            || plan.awaitsCompaction()
+            || awaitsCompaction()
             || wal.usedBytes() - plan.graceBytes() >= plan.fullLogBytes()
             || (plan.mustShrinkLog() && snapshots.isSaving());
   }

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.DiskUsage;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.HandshakeClaim;
@@ -535,6 +536,11 @@ public final class Kernel implements Inputs {
   /** Bytes of the log that count against its budget. */
   public long logBytes() {
     return wal.usedBytes();
+  }
+
+  /** Where the node's disk space is. */
+  public DiskUsage diskUsage() {
+    return storage.diskSpace.usage();
   }
 
   /** The total size of the node's files, by its own accounting. */

@@ -155,7 +155,7 @@ final class LogAccess implements LogSink, LogReads, LogView {
   @Override
   public long fullBytes(boolean hasValue) {
     DiskBudget plan = diskWatch.plan();
-    if (!hasValue && plan.awaitsCompaction()) {
+    if (!hasValue && diskWatch.awaitsCompaction()) {
       return 0;
     }
     if (!hasValue || plan.isFull()) {
@@ -171,7 +171,7 @@ final class LogAccess implements LogSink, LogReads, LogView {
 
   @Override
   public boolean awaitsFile() {
-    return diskWatch.awaitsFile(clock.nowNanos()) || diskWatch.plan().awaitsCompaction();
+    return diskWatch.awaitsFile(clock.nowNanos()) || diskWatch.awaitsCompaction();
   }
 
   @Override

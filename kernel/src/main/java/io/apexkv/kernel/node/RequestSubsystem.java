@@ -155,7 +155,7 @@ final class RequestSubsystem {
                 raft.outbox,
                 storage.diskWatch,
                 node.repairs(),
-                lsm::report,
+                report -> report.with(lsm.report()).withDisk(storage.diskSpace.usage()),
                 repair::corruptRanges,
                 new TxnReporter(config.groups(), services, coordinator, admission),
                 repair.scrubs::demand),

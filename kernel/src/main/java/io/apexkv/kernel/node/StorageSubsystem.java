@@ -59,7 +59,8 @@ final class StorageSubsystem {
             listener);
     snapshots.keepTablesIn(lsm);
     diskWatch =
-        new DiskWatch(config.limits(), plan, node.life(), traces, wal, snapshots, raftGroups);
+        new DiskWatch(
+            config.limits(), plan, diskSpace, node.life(), traces, wal, snapshots, raftGroups);
   }
 
   private LsmStore lsm() {

@@ -17,6 +17,7 @@ final class DashboardFiles {
   private static final List<String> OWN =
       List.of(
           "style.css",
+          "disk.js",
           "icon.svg",
           "main.js",
           "cluster.js",

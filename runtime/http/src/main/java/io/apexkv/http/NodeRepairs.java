@@ -47,6 +47,7 @@ final class NodeRepairs {
             .put("overflowBytes", report.tables().overflowBytes())
             .put("writableBytes", report.tables().writableBytes())
             .putPOJO("laggingPeers", report.laggingPeers());
+    report.disk().forEachPart(json.putObject("diskUsageBytes")::put);
     ArrayNode damages = json.putArray("damages");
     for (OpenDamage damage : report.damages()) {
       damages

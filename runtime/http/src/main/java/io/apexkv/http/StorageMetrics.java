@@ -59,6 +59,8 @@ record StorageMetrics(RepairReport report, MetricFamilies metrics) {
           "disk_writable_bytes",
           "Disk space left for writes, after all reserves. At 0, values are refused.",
           lsm.writableBytes());
+      var usage = metrics.gauge("disk_usage_bytes", "Where the disk space is.");
+      report.disk().forEachPart((part, bytes) -> usage.add(bytes, "part", part));
     }
     metrics.counter("cache_hits", "Blocks found in the block cache.", lsm.cacheHits());
     metrics.counter("cache_misses", "Blocks read from disk instead.", lsm.blockReads());

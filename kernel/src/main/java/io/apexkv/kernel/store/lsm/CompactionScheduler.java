@@ -275,7 +275,7 @@ final class CompactionScheduler {
     LsmVersion version = target.versions.current();
     if (!steps.isEmpty()
         && picker.isFragmented(
-            version.tables().size(), version.fileBytes() / GroupSchedule.minTableBytes(limits))) {
+            version.tables().size(), version.fileBytes() / TableSizes.minTableBytes(limits))) {
       target.fullCompaction = GroupSchedule.FullCompaction.COMPACTION;
       return;
     }
@@ -287,7 +287,7 @@ final class CompactionScheduler {
 
   private boolean hasGarbage(GroupSchedule target) {
     long minBytes =
-        Math.max(GroupSchedule.minTableBytes(limits) / groups.size(), 4L * SsTable.PAGE_BYTES);
+        Math.max(TableSizes.minTableBytes(limits) / groups.size(), 4L * SsTable.PAGE_BYTES);
     long bytes = target.versions.current().itemBytes() + target.engine.memtable().plainBytes();
     return picker.hasTooMuchGarbage(
         target.garbageBytes(), bytes, minBytes, context.files().space().isLow());

@@ -140,8 +140,7 @@ final class FlushScheduler implements MemoryReclaimer {
    */
   private void beginTable(GroupSchedule target, MemtableFlush source) {
     long stepBytes =
-        Math.max(
-            budget.poolBytes() / 32 & -Sectors.BLOCK_BYTES, GroupSchedule.minTableBytes(limits));
+        Math.max(budget.poolBytes() / 32 & -Sectors.BLOCK_BYTES, TableSizes.minTableBytes(limits));
     job =
         new TableWriteJob(
             context,

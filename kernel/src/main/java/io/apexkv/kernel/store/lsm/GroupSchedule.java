@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.MemoryEngine;
-import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.version.LsmVersion;
 import io.apexkv.kernel.store.lsm.version.VersionSet;
 import java.util.ArrayDeque;
@@ -19,9 +18,6 @@ final class GroupSchedule {
     /** The flush has failed, so the compaction itself drops what the memtable shadows. */
     COMPACTION_WITHOUT_FLUSH
   }
-
-  /** A repair rewrites a whole table, so tables are larger only to limit the file count. */
-  private static final int USUAL_TABLE_BYTES = 12 << 20;
 
   final LsmEngine engine;
   final VersionSet versions;
@@ -114,30 +110,12 @@ final class GroupSchedule {
     return Math.max(0, 2 * (engine.memtableBytes() - engine.itemBytes()) - engine.itemBytes());
   }
 
-  /**
-   * The target table size. It balances the file count against the space that a compaction needs.
-   */
   long tableBytes(Limits limits) {
-    long max =
-        Math.min(
-            limits.walSegmentBytes(),
-            Math.clamp(versions.current().fileBytes() / 1024, USUAL_TABLE_BYTES, 64 << 20));
-    return Math.clamp(
-            versions.current().fileBytes() / 32, Math.min(max, minTableBytes(limits)), max)
-        & -Sectors.BLOCK_BYTES;
+    return TableSizes.tableBytes(limits, versions.current().fileBytes());
   }
 
-  /** The size of the smallest tables, unless their run ends sooner. */
-  static long minTableBytes(Limits limits) {
-    return Math.clamp(limits.walSegmentBytes() / 8, 4 * Sectors.BLOCK_BYTES, 8 << 20);
-  }
-
-  /** The free space that a full compaction needs until its first input tables are deleted. */
   long compactionBytes(Limits limits) {
-    LsmVersion runs = versions.current();
-    return runs.isEmpty()
-        ? 0
-        : Math.min(runs.fileBytes(), runs.runs().size() * tableBytes(limits))
-            + minTableBytes(limits);
+    LsmVersion version = versions.current();
+    return TableSizes.compactionBytes(limits, version.fileBytes(), version.runs().size());
   }
 }

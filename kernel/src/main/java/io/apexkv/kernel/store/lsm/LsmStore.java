@@ -455,6 +455,18 @@ public final class LsmStore implements SnapshotListener {
     return bytes;
   }
 
+  /** Estimates the part of {@link #liveBytes} that a full compaction would drop. */
+  public long garbageBytes() {
+    long bytes = 0;
+    for (GroupSchedule each : groups) {
+      LsmVersion version = each.versions.current();
+      long itemBytes = Math.max(1, version.itemBytes() + version.trimmedBytes());
+      long perMille = Math.clamp(1000 * each.garbageBytes() / itemBytes, 0, 1000);
+      bytes += version.fileBytes() * perMille / 1000;
+    }
+    return bytes;
+  }
+
   /** The size of the tables that a group's next snapshot releases. */
   public long obsoleteBytes(long group) {
     return files.of(group).isInvalid() ? 0 : files.of(group).obsoleteBytes();
@@ -482,7 +494,7 @@ public final class LsmStore implements SnapshotListener {
         bytes += Math.max(0, disk.space().bytes(table.file()) - table.fileBytes());
       }
     }
-    return Math.max(0, bytes - GroupSchedule.minTableBytes(config.limits()));
+    return Math.max(0, bytes - TableSizes.minTableBytes(config.limits()));
   }
 
   /** The table bytes of the largest group. A peer's snapshot may have to fit beside them. */
@@ -501,12 +513,9 @@ public final class LsmStore implements SnapshotListener {
   public long workBytes() {
     long bytes = 0;
     for (int i = 0; i < groups.size(); i++) {
-      GroupSchedule each = groups.get(i);
-      long compactionBytes = each.compactionBytes(config.limits());
-      bytes =
-          Math.max(
-              bytes,
-              compactionBytes == 0 ? 0 : compactionBytes + 2 * each.tableBytes(config.limits()));
+      LsmVersion version = groups.get(i).versions.current();
+      int runs = version.runs().size();
+      bytes = Math.max(bytes, TableSizes.workBytes(config.limits(), version.fileBytes(), runs));
     }
     return bytes;
   }

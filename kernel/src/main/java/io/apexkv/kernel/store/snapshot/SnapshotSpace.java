@@ -9,8 +9,7 @@ import java.util.function.LongPredicate;
  * Accounts for the disk space that the snapshots of all groups need, and finds files to delete.
  *
  * <p>A group needs only the file of its newest snapshot. Its other file is <em>idle</em> unless it
- * is being written. Groups are saved in turn, so the node needs space for one file of each group,
- * plus one.
+ * is being written.
  */
 public final class SnapshotSpace {
   private final List<GroupState> groups;
@@ -20,9 +19,7 @@ public final class SnapshotSpace {
   /** Cached by group, because counting visits all sessions. */
   private final LongLongMap sessionBytes = new LongLongMap(-1);
 
-  private long usualBytes;
-  private long minBytes;
-  private long roundBytes;
+  private final SnapshotNeeds needs = new SnapshotNeeds();
   private long promisedBytes;
   private long inFlightBytes;
 
@@ -47,45 +44,31 @@ public final class SnapshotSpace {
 
   /** Looks at the data of all groups. */
   public void measure() {
-    usualBytes = 0;
+    needs.clear();
     promisedBytes = 0;
     inFlightBytes = 0;
-    long newestBytes = 0;
-    long largestUsual = 0;
-    long largestLeast = 0;
-    long largestTwice = 0;
     for (int i = 0; i < groups.size(); i++) {
       GroupState state = groups.get(i);
       long payloadBytes = payloadBytes(state);
       long newest = files.newestBytes(state.group());
-      long usual = SnapshotFiles.newFileBytes(payloadBytes);
-      long min = SnapshotFiles.leastFileBytes(payloadBytes);
+      needs.add(payloadBytes, newest);
       promisedBytes += state.promisedBytes();
       if (isWritten.test(state.group())) {
+        long min = SnapshotFiles.leastFileBytes(payloadBytes);
         inFlightBytes += Math.max(0, files.nextBytes(state.group()) - Math.max(newest, min));
       }
-      usualBytes += Math.max(newest, usual);
-      newestBytes += Math.max(newest, min);
-      largestUsual = Math.max(largestUsual, usual);
-      largestLeast = Math.max(largestLeast, min);
-      largestTwice = Math.max(largestTwice, Math.min(newest, min));
     }
-    usualBytes += largestUsual;
-    minBytes = newestBytes + largestLeast;
-    roundBytes = newestBytes + largestTwice;
   }
 
-  /** The space in which all groups can be saved again and again. */
-  public long usualBytes() {
-    return usualBytes;
+  /** As of the last {@link #measure}. */
+  public SnapshotNeeds needs() {
+    return needs;
   }
 
-  /** Like {@link #usualBytes}, with files that have almost no headroom. */
-  public long minBytes() {
-    return minBytes;
-  }
-
-  /** How much {@link #minBytes} grows when the snapshots that are being written complete. */
+  /**
+   * How much {@link SnapshotNeeds#minBytes} grows when the snapshots that are being written
+   * complete.
+   */
   public long inFlightBytes() {
     return inFlightBytes;
   }
@@ -95,9 +78,14 @@ public final class SnapshotSpace {
     return promisedBytes;
   }
 
-  /** The space in which each group can be saved once more, in such files. */
-  public long roundBytes() {
-    return roundBytes;
+  /** Estimates the current data in the newest snapshots. */
+  public long liveBytes() {
+    long bytes = 0;
+    for (GroupState state : groups) {
+      SnapshotHeader newest = files.newest(state.group());
+      bytes += newest == null ? 0 : Math.min(newest.payloadBytes(), payloadBytes(state));
+    }
+    return bytes;
   }
 
   /** A group that is still to be loaded will have what its snapshot has. */

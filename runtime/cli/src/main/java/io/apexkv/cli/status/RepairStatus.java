@@ -11,6 +11,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.DiskUsage;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairReport;
@@ -20,6 +21,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.server.disk.FileNames;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -334,7 +336,10 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
   /** Summarizes the nodes' disks, SSTables, repairs and scrubs; without full stops. */
   public List<String> history(String noun) {
     List<String> lines = new ArrayList<>();
-    leastWritable(noun).ifPresent(lines::add);
+    reports.entrySet().stream()
+        .filter(node -> node.getValue().tables().writableBytes() != LsmStats.UNKNOWN)
+        .min(Comparator.comparingLong(node -> node.getValue().tables().writableBytes()))
+        .ifPresent(least -> lines.addAll(diskSpace(noun + " " + least.getKey(), least.getValue())));
     reports.forEach(
         (node, report) -> {
           if (report.tables().tables() > 0) {
@@ -364,15 +369,20 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     return lines;
   }
 
-  private Optional<String> leastWritable(String noun) {
-    return reports.entrySet().stream()
-        .map(node -> Map.entry(node.getKey(), node.getValue().tables().writableBytes()))
-        .filter(node -> node.getValue() != LsmStats.UNKNOWN)
-        .min(Map.Entry.comparingByValue())
-        .map(
-            least ->
-                "disk space left for writes: %s on %s %d"
-                    .formatted(Amounts.bytes(least.getValue()), noun, least.getKey()));
+  private static List<String> diskSpace(String node, RepairReport report) {
+    String left =
+        "disk space left for writes: %s on %s"
+            .formatted(Amounts.bytes(report.tables().writableBytes()), node);
+    DiskUsage disk = report.disk();
+    String parts =
+        "its disk has live data %s, garbage %s, log %s, snapshots %s, reserve %s"
+            .formatted(
+                Amounts.bytes(disk.liveBytes()),
+                Amounts.bytes(disk.garbageBytes()),
+                Amounts.bytes(disk.logBytes()),
+                Amounts.bytes(disk.snapshotBytes()),
+                Amounts.bytes(disk.reserveBytes()));
+    return disk.isKnown() ? List.of(left, parts) : List.of(left);
   }
 
   private static String inTables(LsmStats tables) {
@@ -429,6 +439,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
         .add("scrubbing", scrubs.isRunning())
         .add("scrubReadBytes", scrubs.readBytes())
         .add("scrubTotalBytes", scrubs.totalBytes());
+    report.disk().forEachPart(facts.object("diskUsageBytes")::add);
     return scrubs.ageMillis() == Scrubs.NEVER
         ? facts
         : facts.add("scrubAgeMillis", scrubs.ageMillis());

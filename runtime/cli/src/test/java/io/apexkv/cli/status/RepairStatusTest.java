@@ -11,6 +11,7 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.DiskUsage;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairReport;
@@ -162,6 +163,18 @@ class RepairStatusTest {
     assertEquals(
         List.of("disk space left for writes: 2 GiB on node 3"),
         survey(writable(4L << 30), INTACT, writable(2L << 30)).history("node"));
+  }
+
+  @Test
+  void theFullestDiskShowsWhereItsSpaceIs() {
+    RepairReport sent =
+        writable(2L << 30).withDisk(new DiskUsage(1 << 20, 2 << 20, 3 << 20, 4 << 20, 5 << 20, 6));
+    assertEquals(sent, RepairReport.decode(sent.encode()));
+    assertEquals(
+        "its disk has live data 1 MiB, garbage 2 MiB, log 3 MiB, snapshots 4 MiB, reserve 5 MiB",
+        survey(writable(4L << 30), sent).history("node").getLast());
+    String json = StatusJson.of(StatusReports.of(cluster(1), survey(sent)));
+    assertTrue(json.contains("\"diskUsageBytes\":{\"live\":1048576,\"garbage\":2097152,"), json);
   }
 
   private static RepairReport writable(long bytes) {

@@ -1,4 +1,5 @@
 // Damage, repairs and scrubs on the card of a node. A node of an earlier release tells nothing of them.
+import { diskUsage } from "./disk.js";
 import { bytes, count, duration, element, whole } from "./text.js";
 
 const MOST_GROUPS = 6;
@@ -56,5 +57,6 @@ export function upkeep(state, node) {
     `${bytes(repairs.tableBytes)} in ${count(repairs.tables, "table")} · ${count(repairs.tableRuns, "run")} · cache ${bytes(repairs.cacheBytes)}`;
   const overflow = repairs.overflowBytes > 0 && `${bytes(repairs.overflowBytes)} beyond its memory`;
   const writable = repairs.writableBytes >= 0 && `${bytes(repairs.writableBytes)} of disk left for writes`;
-  return [writable, tables, overflow, parts.filter(Boolean).join(" · ")].filter(Boolean).map((text) => element("p", "", element("small", "", text)));
+  const lines = [writable, tables, overflow, parts.filter(Boolean).join(" · ")].filter(Boolean).map((text) => element("p", "", element("small", "", text)));
+  return [...diskUsage(repairs.diskUsageBytes), ...lines];
 }

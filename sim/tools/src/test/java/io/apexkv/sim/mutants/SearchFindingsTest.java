@@ -117,7 +117,7 @@ class SearchFindingsTest {
             "ballast-for-a-range-deletion",
             "kernel.node.DiskSpaceManager",
             "if (heldBytes() < neededBytes &&",
-            "heldBytes() < neededBytes && heldBytes() >= snapshots.minBytes() + workBytes"),
+            "heldBytes() < neededBytes && heldBytes() >= needs.minBytes() + workBytes"),
         new Finding(
             "lost-keyspace-after-a-restart",
             "sim.feature.healing.DiskCorruptionFeature",
@@ -140,8 +140,8 @@ class SearchFindingsTest {
         new Finding(
             "sparse-tails-take-the-working-space",
             "kernel.store.lsm.LsmStore",
-            "return Math.max(0, bytes - GroupSchedule.minTableBytes(",
-            "files.space().isLow() && bytes > 2 * GroupSchedule.minTableBytes(config.limits())"),
+            "return Math.max(0, bytes - TableSizes.minTableBytes(",
+            "files.space().isLow() && bytes > 2 * TableSizes.minTableBytes(config.limits())"),
         new Finding(
             "compactions-after-the-last-write",
             "sim.feature.tables.TableLeakCheck",

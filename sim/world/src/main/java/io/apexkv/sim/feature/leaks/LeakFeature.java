@@ -65,6 +65,11 @@ public final class LeakFeature implements Feature {
     if (!node.wasDamaged()) {
       long onDisk = node.disk().files().stream().mapToLong(node.disk()::sizeBytes).sum();
       held.put("unaccounted disk bytes", onDisk - kernel.diskBytes());
+      if (node.disk().hasSize() && kernel.diskUsage().isKnown()) {
+        String name = "disk bytes missing from its usage report";
+        held.put(name, onDisk + node.disk().freeBytes());
+        kernel.diskUsage().forEachPart((_, bytes) -> held.merge(name, -Math.abs(bytes), Long::sum));
+      }
     }
     held.keySet().stream().filter(name -> held.getOrDefault(name, 0L) == 0).forEach(released::add);
     held.keySet().removeAll(released);

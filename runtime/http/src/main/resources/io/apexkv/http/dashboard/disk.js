@@ -1,0 +1,20 @@
+// Where a node's disk space is, as a bar with a legend.
+import { bytes, element } from "./text.js";
+
+/**
+ * The bar leaves out the free space, which would hide everything else on a large disk.
+ * @param {Record<string, number>} parts The bytes of each part. A node of an earlier release reports none.
+ * @returns {HTMLElement[]}
+ */
+export function diskUsage(parts) {
+  const used = Object.entries(parts).filter(([name]) => name !== "free");
+  if (used.length === 0) return [];
+  const segments = used.map(([name, size]) => {
+    const segment = element("span", `disk-${name}`);
+    segment.style.flexGrow = String(size);
+    return segment;
+  });
+  const legend = used.map(([name, size]) =>
+    element("small", `disk-${name}`, `${name === "live" ? "live data" : name} ${bytes(size)}`));
+  return [element("p", "disk-bar", ...segments), element("p", "disk-legend", ...legend)];
+}
