@@ -1,6 +1,7 @@
 package io.apexkv.etcd.gateway;
 
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,9 @@ public final class ReceiveBudget {
   /** What a JSON channel may hold without a charge. The limit of channels bounds the sum. */
   public static final int UNCOUNTED_BYTES = 8 << 10;
 
+  /** Data may arrive until an eviction takes effect. Charging it would evict the next channel. */
+  private static final AttributeKey<Boolean> EVICTED = AttributeKey.valueOf("apexkv.evicted");
+
   private final long maxBytes;
   private final Consumer<Channel> evict;
   private final SequencedMap<Channel, Long> charges = new LinkedHashMap<>();
@@ -34,6 +38,9 @@ public final class ReceiveBudget {
   public void charge(Channel channel, long bytes) {
     List<Channel> evicted = new ArrayList<>();
     synchronized (this) {
+      if (channel.hasAttr(EVICTED) && channel.attr(EVICTED).compareAndSet(true, bytes > 0)) {
+        return;
+      }
       Long before = charges.remove(channel);
       usedBytes += bytes - (before == null ? 0 : before);
       if (bytes > 0) {
@@ -42,6 +49,7 @@ public final class ReceiveBudget {
       while (usedBytes > maxBytes) {
         Map.Entry<Channel, Long> oldest = charges.pollFirstEntry();
         usedBytes -= oldest.getValue();
+        oldest.getKey().attr(EVICTED).set(true);
         evicted.add(oldest.getKey());
       }
     }
