@@ -358,6 +358,18 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
   }
 
   @Override
+  public void abortIfStalled() {
+    if (!stream.eventLoop().inEventLoop()) {
+      stream.eventLoop().execute(this::abortIfStalled);
+    } else if (Http2Pipeline.awaitsTurn(
+        stream.parent(), ((Http2StreamChannel) stream).stream().id())) {
+      inbound.drained(0);
+    } else {
+      abort();
+    }
+  }
+
+  @Override
   public void end(Status status) {
     flushBatch();
     finish(stream, GrpcWire.trailers(status, hasSentHeaders));

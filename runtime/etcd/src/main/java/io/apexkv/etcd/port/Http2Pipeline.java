@@ -18,6 +18,7 @@ import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Frame;
+import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
@@ -57,6 +58,16 @@ final class Http2Pipeline {
             new CodecBuilder(port.gateway.policy().maxStreams()).build(),
             new Http2MultiplexHandler(new StreamRouter(port, port.callerOf(connection))),
             new ConnectionMonitor());
+  }
+
+  /** Whether a stream only waits for its turn on a slow connection. Call it on the event loop. */
+  static boolean awaitsTurn(Channel connection, int streamId) {
+    Http2FrameCodec codec = connection.pipeline().get(Http2FrameCodec.class);
+    if (codec == null || !WriteCoalescer.isDraining(connection)) {
+      return false;
+    }
+    var stream = codec.connection().stream(streamId);
+    return stream != null && codec.encoder().flowController().windowSize(stream) > 0;
   }
 
   private static final class CodecBuilder extends Http2FrameCodecBuilder {

@@ -2,11 +2,13 @@ package io.apexkv.etcd.port;
 
 import io.apexkv.kernel.base.Nullable;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Copies small writes into one buffer until the next flush. Netty's HTTP/2 codec writes a unary
@@ -15,9 +17,18 @@ import java.util.List;
 final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
   private static final int MAX_COPIED_BYTES = 1 << 10;
   private static final int BUFFER_BYTES = 16 << 10;
+  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private @Nullable ByteBuf pending;
   private List<ChannelPromise> promises = new ArrayList<>();
+  private long largeWriteNanos;
+
+  /** Whether the client reads: the codec writes large frames only to a writable connection. */
+  static boolean isDraining(Channel connection) {
+    WriteCoalescer writer = connection.pipeline().get(WriteCoalescer.class);
+    return writer != null
+        && connection.eventLoop().ticker().nanoTime() - writer.largeWriteNanos < STALL_NANOS;
+  }
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
@@ -30,6 +41,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
         writePending(context);
       }
     } else {
+      largeWriteNanos = context.executor().ticker().nanoTime();
       writePending(context);
       var _ = context.write(message, promise);
     }

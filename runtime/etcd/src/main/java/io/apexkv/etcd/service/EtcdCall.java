@@ -78,7 +78,7 @@ final class EtcdCall<R> {
     this.served = served;
     this.caller = caller;
     this.replies = replies;
-    memory = served.memory.new Account(replies::abort);
+    memory = served.memory.new Account(replies::abortIfStalled);
     unsent = served.sendBuffers.new Buffer(() -> run(this::resume), replies::abort);
   }
 

@@ -39,6 +39,11 @@ public interface OutboundStream<R> {
     throw new UnsupportedOperationException("this transport buffers no replies");
   }
 
+  /** Like {@link #abort}, unless the client is busy reading other replies of its connection. */
+  default void abortIfStalled() {
+    abort();
+  }
+
   /** Called last, unless the transport has already closed the call. */
   void end(Status status);
 }

@@ -1,14 +1,17 @@
 package io.apexkv.etcd.port;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +34,23 @@ class WriteCoalescerTest {
         channel.outboundMessages().stream()
             .map(each -> ((ByteBuf) each).toString(StandardCharsets.UTF_8))
             .toList());
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void aStreamAwaitsItsTurnWhileItHasAWindowAndTheConnectionDrains() throws Exception {
+    var codec = Http2FrameCodecBuilder.forServer().build();
+    channel.pipeline().addLast(codec);
+    var stream = codec.connection().remote().createStream(3, true);
+    channel.freezeTime();
+    channel.advanceTimeBy(1, TimeUnit.MINUTES);
+    var _ = write("a ping");
+    assertFalse(Http2Pipeline.awaitsTurn(channel, stream.id()));
+
+    var _ = write("x".repeat(2000));
+    assertTrue(Http2Pipeline.awaitsTurn(channel, stream.id()));
+    codec.encoder().flowController().initialWindowSize(0);
+    assertFalse(Http2Pipeline.awaitsTurn(channel, stream.id()));
     channel.finishAndReleaseAll();
   }
 
