@@ -1,9 +1,21 @@
 package io.apexkv.sim.feature.revisions;
 
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryFailure.Reason;
+import io.apexkv.client.history.HistorySender;
+import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.LeaseState;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.sim.feature.RunContext;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Sends one lease request to an MVCC keyspace, and checks and records the response. */
@@ -53,8 +65,11 @@ final class CheckedLeaseCalls {
   }
 
   void renew(long id) {
-    checked
-        .calls()
+    boolean isGuarded =
+        baseline.revision() % 2 == 0
+            && context.world().newestMap().allows(FeatureGate.LEASE_GUARDS);
+    HistorySender guarding = (_, then) -> renewGuarded(id, then);
+    (isGuarded ? new HistoryCalls(guarding, checker.id()) : checked.calls())
         .renew(
             id,
             checked.callback(
@@ -63,6 +78,56 @@ final class CheckedLeaseCalls {
                   leases.renewed(id, checked.observation(baseline, lease.revision()));
                 },
                 failure -> missed(id, failure)));
+  }
+
+  /** Sends a renewal whose lease guard has every third key, and the keys that begin with it. */
+  private void renewGuarded(long id, Completion then) {
+    List<String> keys = MvccWorkloadProfile.of(context.plan()).keys();
+    List<KeyInterval> ranges = new ArrayList<>();
+    int guardBytes = 0;
+    for (int i = Math.floorMod(id, 3); i < keys.size(); i += 3) {
+      KeyInterval range = KeyInterval.prefix(ModelVersion.bytes(keys.get(i)));
+      ranges.add(range);
+      guardBytes += RevisionClause.FIXED_BYTES + range.key().length + range.end().length;
+    }
+    ClientRequest request =
+        ClientRequest.history(
+            true, true, RevisionRequest.CLAUSE_AT + RevisionClause.FIXED_BYTES + guardBytes);
+    ByteBuffer out = request.historyPayload().putInt(checker.id()).putInt(0);
+    out.put((byte) RevisionClause.RENEW).put((byte) RevisionClause.GUARDS_LEASES);
+    out.putLong(id).putInt(0).putLong(0).putInt(0).putInt(guardBytes);
+    for (KeyInterval range : ranges) {
+      out.put((byte) RevisionClause.RANGE).put((byte) 0).putLong(0).putInt(0).putLong(0);
+      out.putInt(range.key().length).put(range.key());
+      out.putInt(range.end().length).put(range.end()).putInt(0);
+    }
+    out.putInt(0);
+
+    Completion checking =
+        outcome -> {
+          if (outcome instanceof Outcome.Value answer) {
+            checkGuard(id, ranges, ByteBuffer.wrap(answer.bytes()));
+          }
+          then.completed(outcome);
+        };
+    checked.calls().sender().submit(request, checking);
+  }
+
+  private void checkGuard(long id, List<KeyInterval> ranges, ByteBuffer answer) {
+    boolean isRefused = answer.get(0) == RevisionAnswer.LEASE_GUARDED;
+    long revision = answer.getLong(RevisionAnswer.REVISION_AT);
+    if (isRefused || answer.get(0) == RevisionAnswer.OK) {
+      leases.alive(id, checked.observation(baseline, revision));
+      checker.defer(
+          revision,
+          () ->
+              MvccCheck.LEASE_ENDS.require(
+                  context,
+                  isRefused
+                      == checker.model().keysOfLease(id, revision).stream()
+                          .anyMatch(key -> ranges.stream().anyMatch(key::isIn)),
+                  () -> "the guard of lease " + id + " is wrong at revision " + revision));
+    }
   }
 
   void revoke(long id) {
