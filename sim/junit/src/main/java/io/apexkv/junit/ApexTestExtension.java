@@ -136,6 +136,9 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
       if (failure instanceof TestAbortedException) {
         throw failure;
       }
+      if (cluster.time().causeOfFailure() instanceof TestAbortedException inTask) {
+        throw inTask;
+      }
       failed(cluster.time().reasonFor(failure), context);
     }
 

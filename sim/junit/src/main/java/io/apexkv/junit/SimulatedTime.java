@@ -169,6 +169,12 @@ final class SimulatedTime {
         () -> failure == null || thrown instanceof AssertionError ? thrown : failure);
   }
 
+  /** What a task or an event has thrown; null if nothing. */
+  @Nullable
+  Throwable causeOfFailure() {
+    return failure == null ? null : failure.getCause();
+  }
+
   private boolean step(long untilNanos) {
     requireMayWait();
     requireNoFailure();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
@@ -20,8 +21,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.testkit.engine.EngineTestKit;
 
 class TasksTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -128,6 +131,20 @@ class TasksTest {
       assertEquals("In a task: java.lang.IllegalStateException: planted", failure.getMessage());
       assertThrows(AssertionError.class, cluster::verify);
     }
+  }
+
+  static class Assuming {
+    @ApexTest
+    void skipped(SimulatedCluster cluster) {
+      cluster.runConcurrently(Assumptions::abort);
+    }
+  }
+
+  @Test
+  void aFailedAssumptionInATaskSkipsTheTest() {
+    var results =
+        EngineTestKit.engine("junit-jupiter").selectors(selectClass(Assuming.class)).execute();
+    assertEquals(1, results.testEvents().aborted().count());
   }
 
   @ApexTest

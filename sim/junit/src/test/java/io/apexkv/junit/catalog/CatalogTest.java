@@ -8,6 +8,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import io.apexkv.junit.SimulatedCluster;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.engine.TestExecutionResult;
@@ -31,6 +32,12 @@ class CatalogTest {
         ExternalWrite.class);
   }
 
+  @Test
+  void theUnfencedWriteIsFound() {
+    theWrongVersionFailsWithin20Seeds(UnfencedWrite.class);
+  }
+
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("applications")
   void theWrongVersionFailsWithin20Seeds(Class<?> application) {
