@@ -5,7 +5,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Where a node's disk space is. The parts do not overlap, and add up to its files and the free
- * space of their file system.
+ * space of their file system. The unwritten tails of current tables are sparse, and do not count.
  *
  * @param liveBytes the current data in SSTables and in the newest snapshots; an estimate
  * @param garbageBytes overwritten and deleted data in SSTables, and tables that are not in use

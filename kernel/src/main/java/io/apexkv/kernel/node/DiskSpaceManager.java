@@ -447,13 +447,12 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     return space.isKnown() ? plan.writableBytes() : LsmStats.UNKNOWN;
   }
 
-  /** The unwritten tails of sparse tables count as reserve. Corrupt files may be too short. */
+  /** The unwritten tails of sparse tables take no space. Corrupt files may be too short. */
   DiskUsage usage() {
     if (!space.isKnown() || !life.isRecovered()) {
       return DiskUsage.UNKNOWN;
     }
-    long holeBytes = lsm.get().holeBytes();
-    long tableBytes = space.bytes(FileId.Kind.TABLE) - holeBytes;
+    long tableBytes = space.bytes(FileId.Kind.TABLE) - lsm.get().sparseBytes();
     long liveTableBytes = Math.min(tableBytes, lsm.get().liveBytes() - lsm.get().garbageBytes());
     long snapshotBytes = space.bytes(FileId.Kind.SNAPSHOT);
     long liveSnapshotBytes = Math.min(snapshotBytes, snapshots.liveBytes());
@@ -464,7 +463,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
         tableBytes - liveTableBytes,
         logBytes() + space.bytes(FileId.Kind.PARKED) + space.bytes(FileId.Kind.SUPERBLOCK),
         snapshotBytes - liveSnapshotBytes,
-        ballast.bytes() + keptFreeBytes + holeBytes,
+        ballast.bytes() + keptFreeBytes,
         space.freeBytes() - keptFreeBytes);
   }
 }

@@ -538,6 +538,11 @@ public final class Kernel implements Inputs {
     return wal.usedBytes();
   }
 
+  /** The part of {@link #diskBytes} that {@link #diskUsage} omits: unwritten tails of tables. */
+  public long sparseBytes() {
+    return storage.lsm.sparseBytes();
+  }
+
   /** Where the node's disk space is. */
   public DiskUsage diskUsage() {
     return storage.diskSpace.usage();

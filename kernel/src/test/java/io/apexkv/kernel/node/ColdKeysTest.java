@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.DiskUsage;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
@@ -152,6 +153,30 @@ final class ColdKeysTest {
     assertTrue(diskRounds < keys / 4, keys + " keys took " + diskRounds + " rounds");
     assertEquals(List.copyOf(model.keySet()), scan(0));
     assertEquals(List.copyOf(model.keySet()).reversed(), scan(ScanRange.BACKWARDS));
+  }
+
+  @Test
+  void theDiskUsageHasGarbageOnlyAfterDeletions() {
+    start(1, Configs.SMALL, new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 256 << 10));
+    MiniServer server = cluster.server(1);
+    server.diskBytes = 1 << 30;
+    for (int i = 0; server.traced("SPILLED") < 3; i++) {
+      write("k" + i, "v".repeat(3000));
+    }
+    cluster.run(50);
+    DiskUsage written = server.kernel.diskUsage();
+    assertTrue(server.kernel.sparseBytes() > 0, "some tables are shorter than their files");
+    assertEquals(0, written.garbageBytes());
+    // Headers, indexes and padding add up to a half to tables that are this small.
+    assertEquals(1.25, written.liveBytes() / (3000.0 * model.size()), 0.25);
+
+    for (int i = 0; i < 30; i++) {
+      client.delete("k" + i);
+      assertEquals("OK", client.text());
+    }
+    DiskUsage deleted = server.kernel.diskUsage();
+    assertEquals(1.25, deleted.garbageBytes() / (3000.0 * 30), 0.25);
+    assertEquals(written.liveBytes() - deleted.garbageBytes(), deleted.liveBytes());
   }
 
   @Test

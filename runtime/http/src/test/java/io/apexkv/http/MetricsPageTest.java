@@ -140,6 +140,10 @@ class MetricsPageTest {
     assertEquals(2, value("client_connections"), "HTTP's own two; the other clients have left");
     assertTrue(value("group_applied_index{group='1'}") >= 4);
     assertTrue(value("disk_duration_seconds_count{file='wal',operation='write'}") >= 4);
+    assertEquals(0, value("disk_usage_bytes{part='garbage'}"));
+    assertTrue(value("disk_usage_bytes{part='log'}") > value("log_bytes"));
+    assertTrue(value("disk_usage_bytes{part='free'}") > 0);
+    assertTrue(value("disk_usage_bytes{part='free'}") < value("disk_size_bytes"));
     assertTrue(value("memory_taken_bytes") > 0);
     assertTrue(value("memory_taken_bytes") < value("memory_budget_bytes") / 2);
   }

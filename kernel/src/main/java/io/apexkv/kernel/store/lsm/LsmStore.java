@@ -482,10 +482,14 @@ public final class LsmStore implements SnapshotListener {
     return flushes.memoryBytes();
   }
 
-  /**
-   * The unwritten tails of their sparse files, less a small table, which {@link #workBytes} covers.
-   */
+  /** The {@link #sparseBytes}, less a small table, which {@link #workBytes} covers. */
   public long holeBytes() {
+    long bytes = sparseBytes();
+    return Math.max(0, bytes - TableSizes.minTableBytes(config.limits()));
+  }
+
+  /** The unwritten tails of the current tables' sparse files. */
+  public long sparseBytes() {
     long bytes = 0;
     for (int i = 0; i < groups.size(); i++) {
       List<SsTable> tables = groups.get(i).versions.current().tables();
@@ -494,7 +498,7 @@ public final class LsmStore implements SnapshotListener {
         bytes += Math.max(0, disk.space().bytes(table.file()) - table.fileBytes());
       }
     }
-    return Math.max(0, bytes - TableSizes.minTableBytes(config.limits()));
+    return bytes;
   }
 
   /** The table bytes of the largest group. A peer's snapshot may have to fit beside them. */

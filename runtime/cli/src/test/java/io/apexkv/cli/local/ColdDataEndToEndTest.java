@@ -13,6 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,7 @@ class ColdDataEndToEndTest extends LocalClusterFixture {
       client.delete("k0");
     }
     on("old", "status").printed(" tables, up to ");
+    assertLiveData();
     on("old", "kill", "all").ended(0);
     Path data = files("old").data(2);
     ApexRun.apex("verify", data.toString()).ended(0);
@@ -64,6 +68,15 @@ class ColdDataEndToEndTest extends LocalClusterFixture {
   /** One in 50 is nearly as long as a value may be. */
   private static String value(int key) {
     return key + "v".repeat(key % 50 == 1 ? 1_000_000 : 150_000);
+  }
+
+  /** The memtable may be only in the log, and tables have some overhead. */
+  private void assertLiveData() {
+    long written = IntStream.range(1, KEYS).map(key -> value(key).length()).sum();
+    String json = on("old", "status", "--json").out();
+    Matcher usage = Pattern.compile("\"diskUsageBytes\":\\{\"live\":(\\d+)").matcher(json);
+    long live = usage.results().mapToLong(node -> Long.parseLong(node.group(1))).max().orElse(0);
+    assertTrue(live > written / 3 && live < written * 3 / 2, json);
   }
 
   private void assertKeys(String cluster) throws IOException {

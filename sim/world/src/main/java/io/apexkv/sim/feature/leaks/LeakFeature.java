@@ -67,7 +67,7 @@ public final class LeakFeature implements Feature {
       held.put("unaccounted disk bytes", onDisk - kernel.diskBytes());
       if (node.disk().hasSize() && kernel.diskUsage().isKnown()) {
         String name = "disk bytes missing from its usage report";
-        held.put(name, onDisk + node.disk().freeBytes());
+        held.put(name, onDisk - kernel.sparseBytes() + node.disk().freeBytes());
         kernel.diskUsage().forEachPart((_, bytes) -> held.merge(name, -Math.abs(bytes), Long::sum));
       }
     }
