@@ -336,9 +336,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
   /** Summarizes the nodes' disks, SSTables, repairs and scrubs; without full stops. */
   public List<String> history(String noun) {
     List<String> lines = new ArrayList<>();
-    reports.entrySet().stream()
-        .filter(node -> node.getValue().tables().writableBytes() != LsmStats.UNKNOWN)
-        .min(Comparator.comparingLong(node -> node.getValue().tables().writableBytes()))
+    fullest()
         .ifPresent(least -> lines.addAll(diskSpace(noun + " " + least.getKey(), least.getValue())));
     reports.forEach(
         (node, report) -> {
@@ -367,6 +365,17 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
               .collect(Collectors.joining("; ", "last scrub: ", "")));
     }
     return lines;
+  }
+
+  /** Whether {@link #history} has the usage of the fullest disk. Older releases report none. */
+  boolean showsDiskUsage() {
+    return fullest().filter(node -> node.getValue().disk().isKnown()).isPresent();
+  }
+
+  private Optional<Map.Entry<Integer, RepairReport>> fullest() {
+    return reports.entrySet().stream()
+        .filter(node -> node.getValue().tables().writableBytes() != LsmStats.UNKNOWN)
+        .min(Comparator.comparingLong(node -> node.getValue().tables().writableBytes()));
   }
 
   private static List<String> diskSpace(String node, RepairReport report) {

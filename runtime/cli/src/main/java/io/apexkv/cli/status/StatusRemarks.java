@@ -68,9 +68,8 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     }
     remarks.addAll(keyspaces(survey));
     remarks.addAll(report.histories().remarks());
-    boolean hasUsage = repairs.reports().values().stream().anyMatch(each -> each.disk().isKnown());
     view.serving().stream()
-        .filter(told -> told.snapshotBytes() > 0 && !hasUsage)
+        .filter(told -> told.snapshotBytes() > 0 && !repairs.showsDiskUsage())
         .max(Comparator.comparingLong(told -> told.logBytes() + told.snapshotBytes()))
         .ifPresent(told -> remarks.add(diskUse(told)));
     remarks.addAll(repairs.history("node"));

@@ -1,6 +1,7 @@
 package io.apexkv.cli.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeProbe;
@@ -175,6 +176,13 @@ class RepairStatusTest {
         survey(writable(4L << 30), sent).history("node").getLast());
     String json = StatusJson.of(StatusReports.of(cluster(1), survey(sent)));
     assertTrue(json.contains("\"diskUsageBytes\":{\"live\":1048576,\"garbage\":2097152,"), json);
+  }
+
+  @Test
+  void noUsageIsShownIfTheFullestNodeRunsAnOlderRelease() {
+    RepairReport upgraded = writable(2L << 30).withDisk(new DiskUsage(1, 2, 3, 4, 5, 6));
+    assertFalse(survey(writable(1L << 30), upgraded).showsDiskUsage());
+    assertTrue(survey(writable(4L << 30), upgraded).showsDiskUsage());
   }
 
   private static RepairReport writable(long bytes) {
