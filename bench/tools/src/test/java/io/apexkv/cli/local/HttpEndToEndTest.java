@@ -120,14 +120,16 @@ class HttpEndToEndTest {
       awaitText(page, "#node-" + leader, "leader");
       awaitText(page, "#messages", "node " + leader + "LEADER");
       awaitText(page, "#measured", "3 of 3");
+      awaitText(page, "#node-" + leader + " .disk-legend", "log files");
+      awaitText(page, "#node-" + leader, "used or reserved");
       apex("keyspace create config --kind history");
       awaitText(page, "#histories:not([hidden])", "config");
       ApexRun.on(directory, "status").said("history keyspace config: 0 keys");
       type(page, "key", "a/b?");
       type(page, "value", VALUE);
-      page.click("put");
+      click(page, "put");
       awaitText(page, "#answers", "OK");
-      page.click("list");
+      click(page, "list");
       awaitText(page, "#answers", "LIST a/b?a/b?1 key");
       awaitText(page, "#ring .leads", "Node " + leader + " leads group 1");
       while (page.eval("String(!document.querySelector('.chart.empty'))").equals("false")) {
@@ -140,11 +142,11 @@ class HttpEndToEndTest {
       awaitText(page, "#health", "degraded");
       awaitText(page, "#ring .unknown", "Node " + leader + " does not answer");
       await(page, "document.querySelectorAll('#ring .leads').length === 1");
-      page.click("get");
+      click(page, "get");
       awaitText(page, "#answers", VALUE);
 
       Object light = page.eval("getComputedStyle(document.body).backgroundColor");
-      page.click("theme");
+      click(page, "theme");
       assertNotEquals(light, page.eval("getComputedStyle(document.body).backgroundColor"));
       assertChartsCalculate(page);
       assertKeyspacesCountForHealth(page);
@@ -294,8 +296,14 @@ class HttpEndToEndTest {
     socket.getOutputStream().write(sent.getBytes(US_ASCII));
   }
 
-  private static void type(Chromium page, String id, String text) throws Exception {
+  /** The dashboard is taller than the window. */
+  private static void click(Chromium page, String id) throws Exception {
+    page.eval("String(document.getElementById('" + id + "').scrollIntoView({ block: 'center' }))");
     page.click(id);
+  }
+
+  private static void type(Chromium page, String id, String text) throws Exception {
+    click(page, id);
     page.call("Input.insertText", "{\"text\":\"" + text + "\"}");
   }
 
