@@ -398,12 +398,13 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     grantSpaceRequests();
   }
 
-  /** Releases ballast only if necessary, because another program may take the freed space. */
+  /** Releases ballast only if that helps, because another program may take the freed space. */
   private void grantSpaceRequests() {
     while (!isBusy && !spaceRequests.isEmpty()) {
       long bytes = spaceRequests.getFirst().bytes();
       boolean lacksRoom = space.isKnown() && freeBytes() < bytes;
-      isBusy = lacksRoom && (ballast.release(done) || snapshots.deleteIdle(done));
+      boolean mayFit = lacksRoom && freeBytes() + ballast.bytes() + snapshots.idleBytes() >= bytes;
+      isBusy = mayFit && (ballast.release(done) || snapshots.deleteIdle(done));
       if (!isBusy) {
         hasGranted = true;
         spaceRequests.removeFirst().then().run();

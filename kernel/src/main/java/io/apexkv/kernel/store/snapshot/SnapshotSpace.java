@@ -145,6 +145,11 @@ public final class SnapshotSpace {
     return Math.max(files.newestBytes(group), Math.min(leftBytes / 2, leftBytes - largestOther));
   }
 
+  /** Bytes of the files that {@link #deleteIdle} can delete. */
+  public long idleBytes() {
+    return idleBytes(/* group= */ -1);
+  }
+
   /** Bytes of the files that a new file of this group may take the place of. */
   public long idleBytes(long group) {
     long bytes = 0;
