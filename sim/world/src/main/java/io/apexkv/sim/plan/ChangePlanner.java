@@ -51,6 +51,10 @@ final class ChangePlanner {
   private final boolean hasLosses;
   private final boolean hasZones;
   private final int founders;
+
+  /** Lets corruption strike before a majority is lost. Little of it is repairable soon after. */
+  private final long delayNanos;
+
   private final List<Wish> wishes = new ArrayList<>();
 
   /** Servers that neither leave nor are dead, after the wishes so far. */
@@ -72,6 +76,8 @@ final class ChangePlanner {
     } else {
       beginning = !mayLose && drawn == Beginning.LOSS ? Beginning.EXODUS : drawn;
     }
+    boolean awaitsDamage = beginning == Beginning.DISASTER && recipe.has(SwarmOption.DAMAGE);
+    delayNanos = awaitsDamage ? Math.max(0, safetyNanos - 1000 * MILLI) / 2 : 0;
     hasLosses = beginning == Beginning.LOSS || (mayLose && prng.chance(1, 4));
     hasZones = prng.chance(1, 3);
     founders =
@@ -101,8 +107,8 @@ final class ChangePlanner {
     }
     List<Fault> faults = new ArrayList<>();
     // The changes follow each other at once, or are spread over most of the phase.
-    long gapNanos = ((safetyNanos - 1000 * MILLI) / wishes.size()) >> below(3);
-    long atNanos = 300 * MILLI;
+    long gapNanos = ((safetyNanos - delayNanos - 1000 * MILLI) / wishes.size()) >> below(3);
+    long atNanos = delayNanos + 300 * MILLI;
     if (beginning == Beginning.SLEEP) {
       faults.add(new Fault(FaultKind.CRASH, atNanos, safetyNanos, 1 << 2, 0, 0, 0));
     }

@@ -31,16 +31,15 @@ public final class Exclusions {
       case LOST_MAJORITY ->
           allowPermanentFailures(swarm)
               && !(swarm.has(SwarmOption.LEVEL_2) && swarm.has(SwarmOption.TRANSACTIONS));
-      // Below level 2 a damaged node halts. A refounding may lose what damage has taken, and the
-      // checks know only of losses on dead servers.
-      case DAMAGE -> swarm.has(SwarmOption.LEVEL_2) && !swarm.has(SwarmOption.LOST_MAJORITY);
+      // Below level 2 a damaged node halts.
+      case DAMAGE -> swarm.has(SwarmOption.LEVEL_2);
       case FULL_MEMORY -> !movesCopies(swarm);
       // If all nodes have near-minimal memory, none can have much less than the others.
       case UNEVEN_MEMORY -> !movesCopies(swarm) && !swarm.has(SwarmOption.FULL_MEMORY);
       // A small memory fills up before a page of its hash table does.
       case CHOSEN_KEYS -> !swarm.hasFewChunks();
       // The usual clients alone must not fill a disk, or liveness could not be required.
-      case SMALL_DISKS -> !swarm.hasFewChunks() && !swarm.has(SwarmOption.CHOSEN_KEYS);
+      case SMALL_DISKS -> !swarm.has(SwarmOption.CHOSEN_KEYS);
       default -> true;
     };
   }
@@ -73,6 +72,15 @@ public final class Exclusions {
   /** After a crash with unsafe durability an election may need all voters. */
   static boolean allowPermanentFailures(SwarmConfig swarm) {
     return !swarm.has(SwarmOption.UNSAFE);
+  }
+
+  /**
+   * The clients of a small memory write long values, which outgrow a follower's smaller disk. After
+   * a compaction, they can also take the space of the snapshot that would release its input tables.
+   * That follower then stays full, which is a known bug.
+   */
+  public static boolean allowUnequalDisks(Cluster cluster) {
+    return !cluster.hasFewChunks();
   }
 
   /** Removes from a generated plan whatever its features exclude. */

@@ -30,6 +30,7 @@ final class Focus {
 
   // The percentage of plans that have each option, fault kind and extra workload.
   private final SortedMap<SwarmOption, Integer> options = new TreeMap<>();
+  private final SortedMap<SwarmOption, Integer> lastOptions = new TreeMap<>();
   private final SortedMap<FaultKind, Integer> faults = new TreeMap<>();
   private final SortedMap<ExtraWorkload, Integer> clients = new TreeMap<>();
 
@@ -72,6 +73,11 @@ final class Focus {
 
   Focus inPercent(int percent, SwarmOption... wanted) {
     return set(options, wanted, percent);
+  }
+
+  /** These options are drawn last, so a seed that gets none of them keeps its plan. */
+  Focus alsoInPercent(int percent, SwarmOption... wanted) {
+    return set(lastOptions, wanted, percent);
   }
 
   Focus clients(ExtraWorkload... wanted) {
@@ -192,10 +198,10 @@ final class Focus {
     values.put(PlanParameter.RATE, plainRate);
     Optional<List<FaultKind>> kinds = Optional.of(subset(faults, prng));
     Optional<List<ExtraWorkload>> workloads = Optional.of(subset(clients, prng));
+    List<SwarmOption> wanted = subset(options, prng);
+    wanted.addAll(subset(lastOptions, prng));
     return new SwarmConfig(
-        seed,
-        subset(options, prng),
-        new PlanOverrides(profile, values, kinds, workloads, List.of()));
+        seed, wanted, new PlanOverrides(profile, values, kinds, workloads, List.of()));
   }
 
   private static <E> List<E> subset(SortedMap<E, Integer> percents, Prng prng) {

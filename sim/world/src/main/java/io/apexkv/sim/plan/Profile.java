@@ -228,6 +228,7 @@ public enum Profile {
       new Focus()
           .always(UNEVEN_MEMORY)
           .often(FULL_MEMORY)
+          .alsoInPercent(25, SMALL_DISKS)
           .anyData()
           .plainRate(1_200)
           .faults(LATE_ENGINE, HOARD_SESSIONS, POWER_LOSS)
@@ -242,6 +243,7 @@ public enum Profile {
   DISK_SPACE(
       new Focus()
           .always(SMALL_DISKS)
+          .alsoInPercent(12, FULL_MEMORY, UNEVEN_MEMORY)
           .oneNodePercent(20)
           .sometimes(SMALL_LOG, KEYSPACES)
           .anyData()

@@ -109,7 +109,9 @@ public final class Run {
     scene.clients().forEach(SimClient::readAll);
     scene.drain(READ_ALL_NANOS);
     scene.convergence().readable(scene.sum(SimClient::unserved));
-    if (scene.isMemoryFull() || scene.isSomeDiskFull()) {
+    // The long values of a small memory may leave a small disk just short of full.
+    boolean mayBeNearlyFull = plan.cluster().hasFewChunks() && world.node(1).disk().hasSize();
+    if (scene.isMemoryFull() || scene.isSomeDiskFull() || mayBeNearlyFull) {
       scene.clients().forEach(SimClient::deleteAll);
       scene.drain(DELETE_ALL_NANOS);
     }

@@ -247,8 +247,8 @@ public final class Administrator {
             .toList();
     Refounding refounding = new Refounding(world, client, lost, true, this::next);
     if (agenda.isSafetyOver()) {
-      next("no survivor had the newest map");
-    } else if (!refounding.keepsTheMap()) {
+      next("no survivor had the newest map, or one was corrupt");
+    } else if (!refounding.keepsTheMap() || world.wounds().survivorNeedsPeers(lost)) {
       agenda.at(world.nowNanos() + LOOK_NANOS, () -> destroyMajority(order));
     } else {
       lostForGood = lost;

@@ -54,7 +54,12 @@ public final class CorruptionInjector {
 
   /** Whether repairable corruption may still need the data of other nodes. */
   boolean needsPeers() {
-    return redundancy.hasLosses();
+    return survivorNeedsPeers(List.of());
+  }
+
+  /** Like {@link #needsPeers}, but ignores the corruption of the lost nodes. */
+  boolean survivorNeedsPeers(List<Integer> lost) {
+    return redundancy.hasLosses(lost);
   }
 
   /**

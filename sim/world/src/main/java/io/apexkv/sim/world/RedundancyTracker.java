@@ -64,8 +64,9 @@ final class RedundancyTracker {
   }
 
   /** Whether an admitted corruption may still need the data of other nodes. */
-  boolean hasLosses() {
-    return !losses.stream().allMatch(this::isRepaired);
+  boolean hasLosses(List<Integer> ignoredNodes) {
+    return !losses.stream()
+        .allMatch(loss -> ignoredNodes.contains(loss.node.id()) || isRepaired(loss));
   }
 
   private boolean isRedundant() {

@@ -3,6 +3,7 @@ package io.apexkv.sim.feature.diskspace;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.Exclusions;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -24,6 +25,7 @@ final class SmallDisks {
   private static final int MIN_DATA_KIB = 512;
 
   private static final int VALUE_BYTES = 4096;
+  private static final int SPACE_AMPLIFICATION = 3;
 
   private SmallDisks() {}
 
@@ -37,7 +39,11 @@ final class SmallDisks {
     Cluster cluster = plan.cluster();
     int minKib = 2 * SEGMENT_KIB + SUPERBLOCKS_KIB + (cluster.groups() + 3) * MIN_SNAPSHOT_KIB;
     int kib = minKib + MIN_DATA_KIB + (int) prng.below(prng.chance(1, 2) ? 256 : 2048);
-    int small = prng.chance(1, 2) ? cluster.everyNode() : 1 << prng.below(cluster.nodes());
+    if (cluster.hasFewChunks() && plan.changesCluster()) { // any server may get all long values
+      kib += (SPACE_AMPLIFICATION * plan.workload().keys() * plan.workload().valueBytes()) >> 10;
+    }
+    boolean areEqual = prng.chance(1, 2) || !Exclusions.allowUnequalDisks(cluster);
+    int small = areEqual ? cluster.everyNode() : 1 << prng.below(cluster.nodes());
     List<Fault> faults = new ArrayList<>();
     faults.add(new Fault(FaultKind.DISK_FULL, 0, plan.safetyNanos(), small, 0, 0, kib));
     if (small != cluster.everyNode()) {

@@ -105,8 +105,13 @@ final class CorruptionPlanner {
     prng = Planner.section(plan, 80);
     electionNanos = plan.cluster().timing().electionTimeoutNanos();
     long risk = targetPrng.below(20);
-    mayStop = risk < 2;
-    allowsUnrepairable = risk == 0;
+    mayStop = risk < 2 && !losesMajority();
+    allowsUnrepairable = risk == 0 && mayStop;
+  }
+
+  /** The survivors of a lost majority have the only copies, so all damage must be repairable. */
+  private boolean losesMajority() {
+    return Needs.any(FaultKind.REFOUND).test(plan);
   }
 
   static Plan addTo(Plan plan) {
@@ -133,6 +138,7 @@ final class CorruptionPlanner {
     // Range repair exists for corruption on every node, so none of this is withheld.
     if (Needs.TABLES.and(Needs.gate(FeatureGate.RANGE_REPAIR)).test(plan)
         && canLoseLog()
+        && !losesMajority()
         && (prng.chance(1, 2) || mayStop)) {
       corruptTablesOfAllNodes();
     }
