@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Plan;
@@ -52,17 +53,14 @@ public final class ForeignFiles {
     return "filler" + number + "-".repeat(400);
   }
 
-  /** Spares nodes without ballast or tables, which may have reserved nothing yet. */
+  /** Takes nothing below level 2, where nodes have no ballast. */
   public void create() {
+    boolean hasBallast = Needs.gate(FeatureGate.BALLAST).test(world.plan());
     world.runUntil(world.nowNanos() + SETTLE_NANOS);
     for (int id = 1; id <= world.size(); id++) {
       SimDisk disk = world.node(id).disk();
-      if (disk.files().stream()
-          .map(FileId::kind)
-          .anyMatch(kind -> kind == FileId.Kind.BALLAST || kind == FileId.Kind.TABLE)) {
-        takenBytes[id] = Math.min(maxBytes[id], disk.freeBytes());
-        disk.grow(-takenBytes[id]);
-      }
+      takenBytes[id] = hasBallast ? Math.min(maxBytes[id], disk.freeBytes()) : 0;
+      disk.grow(-takenBytes[id]);
     }
     world.runUntil(world.nowNanos() + SETTLE_NANOS);
   }

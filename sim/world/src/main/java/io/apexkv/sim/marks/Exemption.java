@@ -27,11 +27,10 @@ public enum Exemption implements Mark {
   FULL_DISKS(
       225,
       "Most disks are full. Values may fail, and repairs may wait until the keys are deleted."),
-  PROBES_ON_FULL_DISK(47, "A disk is still full in the end, so `validation` sends no probes."),
   UNCOUNTED_KEYS(0, "A node has refused the final key count or scan, so they are not compared."),
   SECOND_COMPACTION(
       305,
-      "On small disks or after a full memory, a history keyspace is emptied and compacted twice."),
+      "With unequal disks or a full store, a history keyspace is emptied and compacted twice."),
   BACKUP_OF_FULL_STORE(
       0,
       "A backup of a full store ends only after the history keyspaces are emptied, so it may have"
@@ -43,8 +42,7 @@ public enum Exemption implements Mark {
   IDLE_STUCK_DISK(49, "A leader has not written to its stuck disk yet, and so may keep leading."),
   STALLED_LOG(211, "A full log does not shrink during a fault of its node or a replay."),
   BLOCKED_NODE(
-      350,
-      "After 20 s, a node still waits for disk space, a repair or a commit, so `leaks` skips it."),
+      350, "After 20 s, a node still waits for a repair or a commit, so `leaks` skips it."),
   UNFLUSHABLE_MEMORY(
       254,
       "A node has exceeded its memory by half, in a plan with full disks or an upgrade to level"
@@ -91,7 +89,7 @@ public enum Exemption implements Mark {
       "Too few servers remain to replace those that left, so the final placement is not checked."),
   NO_WATCH_HISTORY(
       134, "A node with little memory has refused a watch. It need not keep any history."),
-  READ_ONLY_HOT_KEYS(527, "In a small or full store, the transactions of `hot-keys` only read."),
+  READ_ONLY_HOT_KEYS(527, "With little memory, the transactions of `hot-keys` only read."),
   APPLYING_BACKLOG(
       600, "A node has applied 50 entries during 100 flushes that `busy-loop` counts as empty."),
   OVERTAKEN_GET(

@@ -64,6 +64,16 @@ public final class Needs {
   /** Memory that can be filled. */
   public static final Predicate<Plan> FEW_CHUNKS = plan -> plan.cluster().hasFewChunks();
 
+  /** The disks have different fixed sizes. */
+  public static final Predicate<Plan> UNEQUAL_DISKS =
+      plan ->
+          plan.faults().stream()
+              .anyMatch(
+                  fault ->
+                      fault.kind() == FaultKind.DISK_FULL
+                          && fault.magnitude() > 0
+                          && fault.nodes() != plan.cluster().everyNode());
+
   /** A log of which only the end is in memory. */
   public static final Predicate<Plan> SMALL_TAIL =
       plan -> plan.cluster().limits().tailBytes() <= 1 << 16;

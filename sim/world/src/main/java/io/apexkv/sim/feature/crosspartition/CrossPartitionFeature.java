@@ -132,8 +132,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     if (isEnabled(world)) {
       new HotKeys(context, bank).run();
     }
-    boolean hasSpace = !context.plan().cluster().hasFewChunks() && !context.isSomeDiskFull();
-    if (hasLockFreeReads(world) && hasSpace) {
+    if (hasLockFreeReads(world) && !context.plan().cluster().hasFewChunks()) {
       ReadProgress.check(context, bank);
     }
     context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);

@@ -33,16 +33,14 @@ final class HotKeys extends Oracle {
   /** The elections before this round; -1 in the first round, in which clients find the leaders. */
   private long elections = -1;
 
-  /** A full store owes only reads, which lock their keys too. */
+  /** A full memory owes only reads, which lock their keys too. */
   HotKeys(RunContext context, Bank bank) {
     super(NAME);
     this.context = context;
     boolean isFull =
         context
             .world()
-            .exempts(
-                Exemption.READ_ONLY_HOT_KEYS,
-                context.plan().cluster().hasFewChunks() || context.isSomeDiskFull());
+            .exempts(Exemption.READ_ONLY_HOT_KEYS, context.plan().cluster().hasFewChunks());
     for (int i = 0; i < CLIENTS; i++) {
       Transaction each = isFull ? bank.audit(i) : bank.transfer(i % 2, 1 - i % 2, 1L + i);
       clients.add(new HotKeyClient(context.world(), context.endpoint(i), each, this::checkLead));

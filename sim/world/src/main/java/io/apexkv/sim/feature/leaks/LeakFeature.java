@@ -73,10 +73,9 @@ public final class LeakFeature implements Feature {
         : new Violation(NAME, "idle node " + node.id() + " still has " + held);
   }
 
-  /** Requests may wait indefinitely for disk space, a repair or a commit. */
+  /** Requests may wait indefinitely for a repair or a commit. */
   private boolean mayBeBlocked(SimNode node, Subject subject) {
     return subject.bootId() == 0
-        || node.saysDiskIsFull()
         || !subject.openDamage().isEmpty()
         || IntStream.rangeClosed(subject.firstGroup(), context.plan().cluster().groups())
             .mapToObj(subject::replica)

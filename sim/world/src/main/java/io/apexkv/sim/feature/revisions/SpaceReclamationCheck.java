@@ -17,6 +17,7 @@ import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.sim.feature.ForeignFiles;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Exemption;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.Convergence;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.world.Subject;
@@ -49,7 +50,9 @@ final class SpaceReclamationCheck {
         List<KeyVersion> kept = empty(calls);
         // The changes kept for watches can fill a memory, or a disk that is smaller than the
         // majority's.
-        if (hasSmallDisks() || context.isMemoryFull()) {
+        if (Needs.UNEQUAL_DISKS.test(context.plan())
+            || context.isSomeDiskFull()
+            || context.isMemoryFull()) {
           context.world().mark(Exemption.SECOND_COMPACTION);
           tryPut(calls, new HistoryStep.Put(new byte[1], new byte[1]));
           kept = empty(calls);

@@ -25,6 +25,9 @@ final class LargeDatasetClient extends SimClient {
   private static final int MAX_KEYS = 600;
   private static final int LAST_READS = 64;
 
+  /** The limit of the data on a small disk. It stays to the end, and must leave free space. */
+  private static final int SMALL_DISK_BYTES = 64 << 10;
+
   // Sentinels for the number of a key's last write.
   private static final int ABSENT = 0;
   private static final int UNKNOWN = -1;
@@ -52,7 +55,9 @@ final class LargeDatasetClient extends SimClient {
     maxValueBytes = cluster.limits().maxValueBytes();
     long poolBytes = (cluster.memoryChunks() - cluster.leastChunks() + 1L) * cluster.chunkBytes();
     long bytes = TIMES_MEMORY * Math.min(cluster.spilling().memtableBytes(), poolBytes);
-    writes = new int[Math.clamp(bytes / (maxValueBytes * 3L / 4), 16, MAX_KEYS)];
+    int maxKeys =
+        LsmFeature.hasSmallDisks(context.plan()) ? SMALL_DISK_BYTES / maxValueBytes : MAX_KEYS;
+    writes = new int[Math.min(maxKeys, Math.clamp(bytes / (maxValueBytes * 3L / 4), 16, MAX_KEYS))];
     pauseNanos = CONCURRENCY * context.plan().safetyNanos() / (3L * writes.length + 200);
   }
 

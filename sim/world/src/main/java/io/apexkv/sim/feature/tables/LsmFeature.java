@@ -15,6 +15,7 @@ import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.ChosenKeys;
 import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
@@ -64,7 +65,8 @@ public final class LsmFeature implements Feature, WorldObserver {
     leaks = new TableLeakCheck(context);
     world.observe(leaks);
     if (context.plan().cluster().spilling().mode() == MemtableFlushPolicy.Mode.ALWAYS
-        && !hasSmallDisks(context.plan())) {
+        && (!hasSmallDisks(context.plan())
+            || context.plan().workload().has(ExtraWorkload.UNCOMMON_REQUESTS))) {
       context.add(new LargeDatasetClient(context, Planner.section(context.plan(), SECTION + 1)));
     }
   }
@@ -90,7 +92,7 @@ public final class LsmFeature implements Feature, WorldObserver {
   private static Plan withLargeValues(Plan plan) {
     Cluster cluster = plan.cluster();
     if (cluster.hasFewChunks()
-        || hasSmallDisks(plan)
+        || Needs.UNEQUAL_DISKS.test(plan)
         || !Planner.section(plan, LARGE_VALUES_SECTION).chance(1, 5)) {
       return plan;
     }
@@ -105,7 +107,7 @@ public final class LsmFeature implements Feature, WorldObserver {
     return plan.with(cluster.with(limits), plan.workload());
   }
 
-  private static boolean hasSmallDisks(Plan plan) {
+  static boolean hasSmallDisks(Plan plan) {
     return plan.faults().stream()
         .anyMatch(fault -> fault.kind() == FaultKind.DISK_FULL && fault.magnitude() > 0);
   }

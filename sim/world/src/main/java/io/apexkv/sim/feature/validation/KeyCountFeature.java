@@ -68,14 +68,12 @@ public final class KeyCountFeature implements Feature {
     }
   }
 
-  /** Runs before the history keyspaces are dropped. A full disk may keep expired keys. */
+  /** Runs before the history keyspaces are dropped. */
   @Override
   public void steady() {
     isQuiet = true;
     List<SimNode> nodes = context.coreNodes();
-    if (!context.isOn(NAME)
-        || nodes.isEmpty()
-        || world.exempts(Exemption.PROBES_ON_FULL_DISK, context.isSomeDiskFull())) {
+    if (!context.isOn(NAME) || nodes.isEmpty()) {
       return;
     }
     BlockingClient client =

@@ -15,7 +15,6 @@ import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
-import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.world.SimNode;
@@ -67,14 +66,11 @@ public final class ValidationFeature implements Feature {
     context.world().observe(fuzzer);
   }
 
-  /** A full disk or memory can block requests indefinitely, so such runs send no probes. */
+  /** A full memory can block requests indefinitely, so such runs send no probes. */
   @Override
   public void settle() {
     List<SimNode> nodes = context.coreNodes();
-    if (!(context.isOn(NAME) || context.isOn(ORDER))
-        || nodes.isEmpty()
-        || context.world().exempts(Exemption.PROBES_ON_FULL_DISK, context.isSomeDiskFull())
-        || context.isMemoryFull()) {
+    if (!(context.isOn(NAME) || context.isOn(ORDER)) || nodes.isEmpty() || context.isMemoryFull()) {
       return;
     }
     SimNode node = nodes.get((int) prng.below(nodes.size()));
