@@ -99,6 +99,11 @@ class SearchFindingsTest {
             "spareBytes >= segmentBytes && freeBytes() >= wantedBytes && freeBytes() <"
                 + " Math.max(segmentBytes, spareBytes / 2)"),
         new Finding(
+            "ballast-for-a-table-too-large",
+            "kernel.node.DiskSpaceManager",
+            "isBusy = mayFit &&",
+            "lacksRoom && !mayFit && ballast.bytes() > 0"),
+        new Finding(
             "scrub-restarted-forever",
             "kernel.store.scrub.Scrubber",
             "isDemanded = !isQueued;",
