@@ -266,15 +266,15 @@ public final class Main {
   }
 
   private static int execute(ParseResult parsed) {
-    Integer helped = CommandLine.executeHelpRequest(parsed);
-    if (helped != null) {
-      return helped;
-    }
     CommandLine command = parsed.asCommandLineList().getLast();
     try {
+      Integer helped = CommandLine.executeHelpRequest(parsed);
+      if (helped != null) {
+        return helped;
+      }
       SecurityOptionInstaller.apply(command.getCommandSpec(), System.getenv());
-    } catch (UserMistake mistake) {
-      return explain(mistake, command);
+    } catch (UserMistake | StandardOutput.Closed failed) {
+      return explain(failed, command);
     }
     return new CommandLine.RunLast().execute(parsed);
   }
