@@ -167,13 +167,13 @@ final class PlantedBugs {
               "final ProposalGate gate;"),
           new Edit(
               KERNEL + "replica.GroupReads",
-              "    int slot = keep(",
+              "    int slot = keep(request, buffer,",
               """
                   if (ticks.gate.wasFull()) {
                     answers.error(request, "BUSY: memory was full");
                     return;
                   }
-                  int slot = keep(\
+                  int slot = keep(request, buffer,\
               """));
 
   // Keys that clients choose.
