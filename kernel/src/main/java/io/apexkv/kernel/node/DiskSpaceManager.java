@@ -258,13 +258,13 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     return group.appliedIndex() < group.commitIndex();
   }
 
-  /** While the log is replayed it gets a new file only if all of it could be data. */
+  /**
+   * The log releases a file only after a snapshot. So it gets a new one only if that snapshot still
+   * fits after a burst of values. During a replay, the whole log may be such values.
+   */
   private void limitLog() {
-    int maxFiles = maxFiles(0);
-    if (isReplaying) {
-      int files = (int) (logBytes() / segmentBytes);
-      maxFiles = Math.clamp(files, maxFiles(logBytes()), maxFiles);
-    }
+    long burstBytes = isReplaying ? logBytes() : segmentBytes / 4;
+    int maxFiles = Math.clamp(logBytes() / segmentBytes, maxFiles(burstBytes), maxFiles(0));
     Check.that(maxFiles >= LogLimit.MIN_FILES, "the log may always have two files", maxFiles);
     LogLimit limit = wal.limit();
     if (limit.budgetBytes() != plan.budgetBytes()

@@ -183,13 +183,14 @@ final class CompactionScheduler {
   }
 
   /**
-   * Inside an entry no snapshot can release the input tables, and the entry may need space to
-   * flush. Runs that were flushed since the last snapshot need no release.
+   * Inside an entry or during a fetch, no snapshot can release the input tables, and both may need
+   * the space. Runs that were flushed since the last snapshot need no release.
    */
   private boolean takesLastSpace(GroupSchedule target, Compaction next) {
+    long id = target.versions.group();
     if (!context.files().space().isLow()
         || stallsFlush(target)
-        || !snapshots.isChanging(target.versions.group())) {
+        || !(snapshots.isChanging(id) || snapshots.isFetching(id))) {
       return false;
     }
     for (SortedRun run : next.inputs()) {

@@ -142,6 +142,8 @@ final class TableWriteJob {
     } else if (next == TableSource.Next.END) {
       result = Result.LAST;
       phase = Phase.INSTALLING;
+    } else if (next == TableSource.Next.SKIPPED) {
+      context.knobs().reached(Knob.BACKGROUND_SLICE_BYTES);
     }
     hasMore = next == TableSource.Next.SKIPPED || next == TableSource.Next.END;
   }

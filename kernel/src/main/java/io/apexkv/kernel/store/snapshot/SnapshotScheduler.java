@@ -9,6 +9,9 @@ public interface SnapshotScheduler {
   /** Whether an entry is partly applied, so that no snapshot of the group can begin. */
   boolean isChanging(long group);
 
+  /** Whether a peer's snapshot occupies the group's next file, so that none can begin either. */
+  boolean isFetching(long group);
+
   /** Requests a snapshot, even if no entry was applied since the last one. */
   void wantAgain(long group);
 

@@ -456,6 +456,11 @@ public final class Snapshots implements SnapshotScheduler {
     wantAgain(group);
   }
 
+  @Override
+  public boolean isFetching(long group) {
+    return group == reservedGroup;
+  }
+
   /** Whether no snapshot of a group can begin, because an entry is applied in part. */
   @Override
   public boolean isChanging(long group) {

@@ -343,6 +343,11 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
   }
 
   @Override
+  public boolean isFetching(long group) {
+    return false;
+  }
+
+  @Override
   public boolean isChanging(long group) {
     return isInEntry;
   }

@@ -93,6 +93,16 @@ class SearchFindingsTest {
             "disk.delete(files.unrecorded(), cleared);",
             "files.from(begin).hasSpare()"),
         new Finding(
+            "log-file-before-a-burst",
+            "kernel.node.DiskSpaceManager",
+            "LogLimit limit = wal.limit();",
+            "!isReplaying && maxFiles < maxFiles(0) && wal.isFull()"),
+        new Finding(
+            "compaction-during-a-fetch",
+            "kernel.store.lsm.CompactionScheduler",
+            "if (target.versions.isSaved(run))",
+            "snapshots.isFetching(id) && target.versions.isSaved(run)"),
+        new Finding(
             "ballast-in-a-loop",
             "kernel.node.DiskSpaceManager",
             "return freeBytes() < (spareBytes < segmentBytes",
@@ -137,6 +147,16 @@ class SearchFindingsTest {
             "sim.feature.revisions.MvccRestoreCheck",
             "context.await(",
             "context.isBackupRunning()"),
+        new Finding(
+            "hot-key-client-on-a-slow-link",
+            "sim.feature.crosspartition.HotKeys",
+            "if (!context.world().exempts(Exemption.DELAYED",
+            "!isStarved"),
+        new Finding(
+            "compaction-begins-with-garbage",
+            "kernel.store.lsm.TableWriteJob",
+            "hasMore = next == TableSource.Next.SKIPPED",
+            "next == TableSource.Next.SKIPPED"),
         new Finding(
             "purge-with-a-small-window",
             "kernel.quorum.Cleaner",

@@ -157,6 +157,16 @@ public final class CoreDriver implements ClientPort, Transport {
     onLaggingNode = listener;
   }
 
+  /** Whether a request or response is still on the network. */
+  public boolean hasFrameInTransit() {
+    for (int entry = connections.first(); entry >= 0; entry = connections.next(entry)) {
+      if (connections.valueAt(entry).lastArrivalNanos() > world.nowNanos()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   // The core's transport.
 
   @Override

@@ -97,4 +97,9 @@ public final class ClientConnection {
       connection.network.arrive(this);
     }
   }
+
+  /** When the last frame that either end has sent arrives. */
+  public long lastArrivalNanos() {
+    return Math.max(lastAtServerNanos, lastAtClientNanos);
+  }
 }

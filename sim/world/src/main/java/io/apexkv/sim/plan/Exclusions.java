@@ -74,15 +74,6 @@ public final class Exclusions {
     return !swarm.has(SwarmOption.UNSAFE);
   }
 
-  /**
-   * The clients of a small memory write long values, which outgrow a follower's smaller disk. After
-   * a compaction, they can also take the space of the snapshot that would release its input tables.
-   * That follower then stays full, which is a known bug.
-   */
-  public static boolean allowUnequalDisks(Cluster cluster) {
-    return !cluster.hasFewChunks();
-  }
-
   /** Removes from a generated plan whatever its features exclude. */
   public static Plan fit(Plan drawn) {
     // Moves end, copies become equal and replicas in doubt elect only if all servers are healed.

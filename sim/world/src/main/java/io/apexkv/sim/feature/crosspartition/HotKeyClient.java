@@ -38,6 +38,10 @@ final class HotKeyClient extends SimClient {
     return successes;
   }
 
+  boolean waitsForServers() {
+    return successes == 0 && !core.hasFrameInTransit();
+  }
+
   void resetSuccesses() {
     successes = 0;
   }

@@ -80,7 +80,11 @@ final class HotKeys extends Oracle {
         && successes.contains(0)
         && Collections.max(successes) > MAX_LEAD
         && context.isOn(NAME)) {
-      throw starvation();
+      boolean isStarved = clients.stream().anyMatch(HotKeyClient::waitsForServers);
+      if (!context.world().exempts(Exemption.DELAYED_HOT_KEY_CLIENT, !isStarved)) {
+        throw starvation();
+      }
+      elections = -1;
     }
   }
 

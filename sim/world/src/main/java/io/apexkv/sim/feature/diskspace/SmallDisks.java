@@ -3,7 +3,6 @@ package io.apexkv.sim.feature.diskspace;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.plan.Cluster;
-import io.apexkv.sim.plan.Exclusions;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -42,8 +41,7 @@ final class SmallDisks {
     if (cluster.hasFewChunks() && plan.changesCluster()) { // any server may get all long values
       kib += (SPACE_AMPLIFICATION * plan.workload().keys() * plan.workload().valueBytes()) >> 10;
     }
-    boolean areEqual = prng.chance(1, 2) || !Exclusions.allowUnequalDisks(cluster);
-    int small = areEqual ? cluster.everyNode() : 1 << prng.below(cluster.nodes());
+    int small = prng.chance(1, 2) ? cluster.everyNode() : 1 << prng.below(cluster.nodes());
     List<Fault> faults = new ArrayList<>();
     faults.add(new Fault(FaultKind.DISK_FULL, 0, plan.safetyNanos(), small, 0, 0, kib));
     if (small != cluster.everyNode()) {
@@ -58,7 +56,10 @@ final class SmallDisks {
             .walSegmentBytes(SEGMENT_KIB << 10)
             .logBudgetBytes(Math.max(limits.logBudgetBytes(), 4L * (SEGMENT_KIB << 10)))
             .maxValueBytes(Math.max(limits.maxValueBytes(), VALUE_BYTES));
-    return plan.with(cluster.with(larger.build()), plan.workload())
+    // The long values of a small memory outgrow the smaller disk, so its node counts as down.
+    boolean needsOthers = small != cluster.everyNode() && cluster.hasFewChunks();
+    return (needsOthers ? plan.withWholeCore() : plan)
+        .with(cluster.with(larger.build()), plan.workload())
         .withFaults(faults, FaultKind.DISK_FULL);
   }
 }
