@@ -147,7 +147,8 @@ public final class MvccReader {
   private boolean isOutdated() {
     return metadata.admit(request) != RevisionAnswer.OK
         || metadata.gcRevision != gcRevision
-        || (clause.kind() == RevisionClause.LEASE && !leases.exists(request));
+        || (clause.kind() == RevisionClause.LEASE
+            && (mayMeetPartialEntry() || !leases.exists(request)));
   }
 
   private void begin(long nowMillis) {
@@ -189,11 +190,17 @@ public final class MvccReader {
     return switch (clause.kind()) {
       case RevisionClause.RANGE -> range.resume(clause);
       case RevisionClause.CHANGES -> changes.resume(clause);
-      case RevisionClause.LEASE -> !clause.has(RevisionClause.DETAILS) || leases.addMembers();
+      case RevisionClause.LEASE -> !clause.has(RevisionClause.DETAILS) || addMembers();
       case RevisionClause.COMPARE -> comparison.resume();
       case RevisionClause.TRANSACT -> transact();
       default -> true;
     };
+  }
+
+  /** After a wait for the disk, the page may show later writes, so it names the latest revision. */
+  private boolean addMembers() {
+    page.setHeader(status, metadata.revision, metadata.compactRevision);
+    return leases.addMembers();
   }
 
   private boolean transact() {

@@ -158,6 +158,13 @@ class SearchFindingsTest {
             "hasMore = next == TableSource.Next.SKIPPED",
             "next == TableSource.Next.SKIPPED"),
         new Finding(
+            "lease-keys-of-a-later-revision",
+            "kernel.mvcc.MvccReader",
+            "if (!hasBegun || isOutdated())",
+            "hasBegun && clause.kind() == RevisionClause.LEASE && metadata.admit(request) =="
+                + " RevisionAnswer.OK && (mayMeetPartialEntry() || metadata.revision >"
+                + " answer().getLong(RevisionAnswer.REVISION_AT))"),
+        new Finding(
             "purge-with-a-small-window",
             "kernel.quorum.Cleaner",
             "if (lastIndex <= log.appliedIndex()) { // else",
