@@ -42,7 +42,7 @@ record EtcdReconciler(LocalEtcd endpoint, Optional<EtcdPorts> desired) {
         String option = port == desired.get().grpc() ? "--etcd-port" : "--etcd-gateway-port";
         throw new UserMistake(
             "port " + port + ", meant for the etcd endpoint, is in use or forbidden.",
-            "Give 'apex up' a free one, such as " + option + " " + Ports.oneFree() + ".");
+            "Give 'apex up' a free one, such as " + option + " " + Ports.freeFrom(12_379, 1) + ".");
       }
     }
   }

@@ -111,7 +111,7 @@ public final class Ports {
     return "./apex up --ports " + freeFrom(FIRST_GUESS, nodes);
   }
 
-  private static PortList freeFrom(int first, int nodes) {
+  static PortList freeFrom(int first, int nodes) {
     for (int guess = first; guess < LAST_GUESS; guess += GUESS_STEP) {
       PortList ports = PortList.from(guess, nodes);
       if (ports.ports().stream().allMatch(Ports::isFree)) {

@@ -91,7 +91,7 @@ public enum Exemption implements Mark {
       134, "A node with little memory has refused a watch. It need not keep any history."),
   READ_ONLY_HOT_KEYS(527, "With little memory, the transactions of `hot-keys` only read."),
   DELAYED_HOT_KEY_CLIENT(
-      527, "The last client's frame is still on the network, so others may lead in this round."),
+      527, "The last client's frame is still on the network, so others may lead by 25 more."),
   APPLYING_BACKLOG(
       600, "A node has applied 50 entries during 100 flushes that `busy-loop` counts as empty."),
   OVERTAKEN_GET(

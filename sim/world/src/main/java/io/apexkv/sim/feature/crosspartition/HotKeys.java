@@ -33,6 +33,8 @@ final class HotKeys extends Oracle {
   /** The elections before this round; -1 in the first round, in which clients find the leaders. */
   private long elections = -1;
 
+  private int allowedLead = MAX_LEAD;
+
   /** A full memory owes only reads, which lock their keys too. */
   HotKeys(RunContext context, Bank bank) {
     super(NAME);
@@ -70,6 +72,7 @@ final class HotKeys extends Oracle {
 
   private void awaitRound() {
     clients.forEach(HotKeyClient::resetSuccesses);
+    allowedLead = MAX_LEAD;
     await(() -> successes().contains(0) ? starvation() : null);
   }
 
@@ -78,13 +81,13 @@ final class HotKeys extends Oracle {
     List<Integer> successes = successes();
     if (knowLeaders
         && successes.contains(0)
-        && Collections.max(successes) > MAX_LEAD
+        && Collections.max(successes) > allowedLead
         && context.isOn(NAME)) {
       boolean isStarved = clients.stream().anyMatch(HotKeyClient::waitsForServers);
       if (!context.world().exempts(Exemption.DELAYED_HOT_KEY_CLIENT, !isStarved)) {
         throw starvation();
       }
-      elections = -1;
+      allowedLead += MAX_LEAD;
     }
   }
 
