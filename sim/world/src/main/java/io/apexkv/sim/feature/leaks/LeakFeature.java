@@ -56,7 +56,7 @@ public final class LeakFeature implements Feature {
     if (subject == null
         || !(subject.inputs() instanceof Kernel kernel)
         || (context.world().nowNanos() >= endNanos
-            && context.world().exempts(Exemption.BLOCKED_NODE, mayBeBlocked(node, subject)))) {
+            && context.world().exempts(Exemption.BLOCKED_NODE, mayBeBlocked(subject)))) {
       return null;
     }
 
@@ -79,7 +79,7 @@ public final class LeakFeature implements Feature {
   }
 
   /** Requests may wait indefinitely for a repair or a commit. */
-  private boolean mayBeBlocked(SimNode node, Subject subject) {
+  private boolean mayBeBlocked(Subject subject) {
     return subject.bootId() == 0
         || !subject.openDamage().isEmpty()
         || IntStream.rangeClosed(subject.firstGroup(), context.plan().cluster().groups())
