@@ -257,9 +257,14 @@ class CallersLikeEtcdTest {
       case 1 ->
           both.ask(
               AuthGrpc.getUserGetMethod(), AuthUserGetRequest.newBuilder().setName(name).build());
-      case 2 ->
-          both.ask(
-              AuthGrpc.getRoleGetMethod(), AuthRoleGetRequest.newBuilder().setRole(name).build());
+      case 2 -> {
+        var request = AuthRoleGetRequest.newBuilder().setRole(name).build();
+        if (name.equals("root")) { // its range begins at \0, as in 0.2.0; etcd's at the empty key
+          compareStatus(both, AuthGrpc.getRoleGetMethod(), request, false);
+        } else {
+          both.ask(AuthGrpc.getRoleGetMethod(), request);
+        }
+      }
       case 3 -> both.ask(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
       case 4 -> both.ask(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
       case 5 -> callers.logIn(both, name, draw.oneIn(2) ? "" : "wrong");

@@ -190,9 +190,6 @@ final class AuthService {
     var reply = AuthRoleGetResponse.newBuilder();
     EtcdPermissions.of(users.role(request.getRole()), users.keyspace())
         .forEach(range -> reply.addPerm(EtcdPermissions.message(range)));
-    if (request.getRole().equals(EtcdUsers.ROOT)) {
-      reply.getPermBuilderList().forEach(Permission.Builder::clearKey); // as etcd reports it
-    }
     answer(call, header -> reply.setHeader(header).build());
   }
 
