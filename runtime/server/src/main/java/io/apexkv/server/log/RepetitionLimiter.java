@@ -30,8 +30,8 @@ public final class RepetitionLimiter {
   private static final long SHORTEST_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(60);
   private static final int GROWTH = 4;
-  private static final int MOST_SUBJECTS = 1_000;
-  private static final int MOST_LINES = 16;
+  private static final int MAX_SUBJECTS = 1_000;
+  private static final int MAX_LINES = 16;
 
   /** Further kinds of lines about a subject share one rate limit. */
   private static final int MAX_KINDS = 64;
@@ -42,7 +42,7 @@ public final class RepetitionLimiter {
   /** Who was it; only the host, since every connection has another port. */
   private static final String REMOTE = "remote";
 
-  private final Map<String, Subject> subjects = new Recent<>(MOST_SUBJECTS);
+  private final Map<String, Subject> subjects = new Recent<>(MAX_SUBJECTS);
 
   /**
    * Returns how many lines were left out before this one, or -1 to leave this one out.
@@ -92,7 +92,7 @@ public final class RepetitionLimiter {
 
   /** What was said about one thing. */
   private static final class Subject {
-    private final Map<String, Line> lines = new Recent<>(MOST_LINES);
+    private final Map<String, Line> lines = new Recent<>(MAX_LINES);
     private final Map<String, RateLimit> limits = new HashMap<>();
     private @Nullable String lastKind;
 
