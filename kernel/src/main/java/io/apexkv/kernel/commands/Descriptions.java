@@ -25,6 +25,7 @@ import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Answers PING, METRICS and DESCRIBE: what this node knows of itself, the cluster and its groups.
@@ -54,6 +55,7 @@ public final class Descriptions implements CommandHandler {
   private final Metrics metrics;
   private final LogView log;
   private final Snapshots snapshots;
+  private final BooleanSupplier lacksFetchSpace;
   private final GroupServices groups;
   private final MapService maps;
 
@@ -69,7 +71,9 @@ public final class Descriptions implements CommandHandler {
       GroupServices groups,
       MapService maps,
       LogView log,
-      Snapshots snapshots) {
+      Snapshots snapshots,
+      BooleanSupplier lacksFetchSpace) {
+    this.lacksFetchSpace = lacksFetchSpace;
     this.config = config;
     this.clock = clock;
     this.life = life;
@@ -182,7 +186,9 @@ public final class Descriptions implements CommandHandler {
 
   private String disk() {
     String mode = config.diskMode();
-    return log.isFull() ? ErrorCause.DISK_FULL.message(mode) : mode;
+    return log.isFull() || lacksFetchSpace.getAsBoolean()
+        ? ErrorCause.DISK_FULL.message(mode)
+        : mode;
   }
 
   private void partitions(ByteBuffer buffer) {

@@ -19,11 +19,13 @@ import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotNeeds;
 import io.apexkv.kernel.store.snapshot.SnapshotSpace;
 import io.apexkv.kernel.store.snapshot.SnapshotSpaceBudget;
+import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.wal.LogLimit;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayDeque;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -62,6 +64,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   private final Wal wal;
   private final SnapshotSpace snapshots;
   private final SnapshotNeeds needs;
+  private final LongPredicate isFetching;
   private final Ballast ballast;
   private final IncomingSnapshotGrowth growth;
   private final Supplier<Groups> groups;
@@ -117,7 +120,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
       DiskBudget plan,
       Disk disk,
       Wal wal,
-      SnapshotSpace snapshots,
+      Snapshots snapshots,
       Supplier<Groups> groups,
       Supplier<LsmStore> lsm,
       Halt halt) {
@@ -125,8 +128,9 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     this.life = life;
     this.plan = plan;
     this.wal = wal;
-    this.snapshots = snapshots;
-    needs = snapshots.needs();
+    this.snapshots = snapshots.space();
+    needs = snapshots.space().needs();
+    isFetching = snapshots::isFetching;
     this.groups = groups;
     this.halt = halt;
     space = disk.space();
@@ -364,7 +368,9 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
     long clearedBytes = freeBytes() + ballast.bytes() + snapshots.idleBytes(group);
     // Excludes space for a peer's SSTables: without this snapshot, deletions would soon fail.
-    long mergeBytes = Math.max(0, ownTableBytes - space.bytes(FileId.Kind.TABLE));
+    // A fetch may take the working space too, because deletions may wait for this replica.
+    long mergeBytes =
+        isFetching.test(group) ? 0 : Math.max(0, ownTableBytes - space.bytes(FileId.Kind.TABLE));
     // A compaction cannot continue without the snapshot that releases its input tables.
     long releasedBytes = lsm.get().obsoleteBytes(group);
     long spaceBytes =

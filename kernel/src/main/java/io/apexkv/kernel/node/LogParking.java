@@ -155,13 +155,14 @@ final class LogParking implements ParkedFiles.Listener {
     if (!diskSpace.awaitsLogFile()) {
       return false;
     }
+    long releasedBytes = (wal.isFull() ? 2 : 1) * segmentBytes; // a full log reuses the first file
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       GroupView view = groups.at(place).view();
       boolean isHeld =
           view.group() == group
               ? view.appliedIndex() < view.commitIndex()
-              : wal.pinnedBytes(view.group(), 0) > wal.usedBytes() - segmentBytes;
+              : wal.pinnedBytes(view.group(), 0) > wal.usedBytes() - releasedBytes;
       if (isHeld) {
         return false;
       }

@@ -161,7 +161,16 @@ final class RequestSubsystem {
                 repair.scrubs::demand),
             new SalvageRequests(limits, answers, routes, maps, repair.salvages, repair.copies),
             new Descriptions(
-                config, clock, life, answers, metrics, services, maps, raft.log, storage.snapshots),
+                config,
+                clock,
+                life,
+                answers,
+                metrics,
+                services,
+                maps,
+                raft.log,
+                storage.snapshots,
+                raft.transfers::lacksSpace),
             new BackupRequests(
                 clock,
                 life,

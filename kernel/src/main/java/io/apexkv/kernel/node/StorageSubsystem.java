@@ -35,15 +35,7 @@ final class StorageSubsystem {
     DiskBudget plan = new DiskBudget(config.limits());
     diskSpace =
         new DiskSpaceManager(
-            config,
-            node.life(),
-            plan,
-            disk,
-            wal,
-            snapshots.space(),
-            raftGroups,
-            this::lsm,
-            listener);
+            config, node.life(), plan, disk, wal, snapshots, raftGroups, this::lsm, listener);
     snapshots.files().getRoomFrom(diskSpace);
     lsm =
         new LsmStore(

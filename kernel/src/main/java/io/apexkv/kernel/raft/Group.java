@@ -394,7 +394,7 @@ public final class Group {
 
   /** When {@link #onTime} next has something to do. */
   long nextDeadlineNanos(long nowNanos) {
-    if (readIndex.hasFates()) {
+    if (readIndex.hasFates() && !view.isLoading()) {
       return nowNanos; // confirmed too late for this flush
     }
     return Math.min(

@@ -35,6 +35,9 @@ final class SnapshotFetch {
   /** The snapshot that is fetched; null if none is. */
   private @Nullable SnapshotHeader header;
 
+  /** The last snapshot that did not fit on the disk; null if none matters. */
+  private @Nullable SnapshotHeader refused;
+
   /** Of the last snapshot that was begun. */
   private @Nullable Download download;
 
@@ -123,8 +126,17 @@ final class SnapshotFetch {
       writer.begin(files.next(header.group()), sequence, owner.level());
       writer.setSessionBytes(header.sessionBytes());
     } else {
+      refused = header == null ? refused : header;
       drop();
     }
+  }
+
+  /** Whether a replica still needs a snapshot that the disk had no space for. */
+  boolean lacksSpace() {
+    if (refused != null && !owner.lacks(refused.group(), refused.index(), refused.term())) {
+      refused = null;
+    }
+    return refused != null;
   }
 
   /** Leaders offer their snapshots again as long as they are needed. */
@@ -211,8 +223,16 @@ final class SnapshotFetch {
       tables = new SsTableFetch(link, owner.tables(), source(), fetched, rows.runs());
     }
     switch (tables == null ? SsTableFetch.Progress.WHOLE : tables.flush(nowNanos)) {
-      case FETCHING -> {}
+      case FETCHING -> {
+        if (refused != null && refused.group() == fetched.group()) {
+          refused = null; // the tables fit now, and may take long
+        }
+      }
       case FAILED -> abandon(fetched.group());
+      case NO_SPACE -> {
+        refused = fetched;
+        abandon(fetched.group());
+      }
       case WHOLE -> {
         isEnding = true;
         writer.end(fetched, this::arrived);

@@ -20,8 +20,9 @@ final class SsTableFetch {
   enum Progress {
     FETCHING,
     WHOLE,
-    /** The source no longer has an SSTable, or there is no space for it. */
-    FAILED
+    /** The source no longer has an intact SSTable. */
+    FAILED,
+    NO_SPACE
   }
 
   private final Download.Link link;
@@ -38,6 +39,7 @@ final class SsTableFetch {
   private boolean isCreatingFile;
   private boolean isEnding;
   private boolean hasFailed;
+  private boolean lacksSpace;
 
   SsTableFetch(
       Download.Link link, TableTransfers tables, int source, SnapshotHeader of, LsmVersion runs) {
@@ -65,7 +67,10 @@ final class SsTableFetch {
     if (download != null && !hasFailed) {
       resume(download, nowNanos);
     }
-    return hasFailed ? Progress.FAILED : download == null ? Progress.WHOLE : Progress.FETCHING;
+    if (hasFailed) {
+      return lacksSpace ? Progress.NO_SPACE : Progress.FAILED;
+    }
+    return download == null ? Progress.WHOLE : Progress.FETCHING;
   }
 
   private SsTable table() {
@@ -82,6 +87,7 @@ final class SsTableFetch {
         payloadBytes,
         exists -> {
           isCreatingFile = false;
+          lacksSpace = !exists && !tables.mayBeLoaded(table());
           hasFailed |= !exists;
         });
   }
@@ -93,7 +99,8 @@ final class SsTableFetch {
       hasFailed = present.crc() != table().crc();
       writer.endWithoutHeader(crc -> arrived());
     }
-    hasFailed |= !isCreatingFile && writer.lacksRoom();
+    lacksSpace = !isCreatingFile && writer.lacksRoom();
+    hasFailed |= lacksSpace;
     if (!isCreatingFile && !hasFailed && writer.canWrite()) {
       writer.write();
     }

@@ -151,6 +151,11 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
     return fetch.isBusy(nowNanos);
   }
 
+  /** Whether a replica still needs a snapshot that the disk had no space for. */
+  public boolean lacksSpace() {
+    return fetch.lacksSpace();
+  }
+
   /** Whether the newest snapshot of a group has a corrupt table, so that a fetch would fail. */
   public boolean hasCorruptTables(long group) {
     return owner.tables().isCorrupt(group);

@@ -129,6 +129,20 @@ class TransferTest {
   }
 
   @Test
+  void aDiskLacksSpaceUntilTheReplicaNeedsTheSnapshotNoLonger() {
+    SnapshotHeader header = source.save(1, LARGE);
+    lagging.device.full = true;
+    source.offer(1, lagging);
+    exchange(9);
+    assertTrue(lagging.transfers.lacksSpace());
+    lagging.device.full = false;
+    source.offer(1, lagging);
+    exchange(200);
+    assertArrived(header);
+    assertFalse(lagging.transfers.lacksSpace());
+  }
+
+  @Test
   void theSourceIsAskedWhileTheFileIsMade() {
     SnapshotHeader header = source.save(1, LARGE);
     source.offer(1, lagging);

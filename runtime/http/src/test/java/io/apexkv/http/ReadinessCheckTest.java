@@ -28,6 +28,10 @@ class ReadinessCheckTest {
   private final GroupReadiness readiness = new GroupReadiness();
 
   private static ClusterDescription server(int node, GroupStatus... groups) {
+    return server(node, "buffered", groups);
+  }
+
+  private static ClusterDescription server(int node, String diskMode, GroupStatus... groups) {
     return new ClusterDescription(
         ClusterDescription.State.SERVING,
         ClusterDescription.Durability.DURABLE,
@@ -40,7 +44,7 @@ class ReadinessCheckTest {
         0,
         0,
         new NodeMetrics(0, 0, 0, 0),
-        "buffered",
+        diskMode,
         new Placement(new long[] {1}),
         List.of(),
         List.of(groups));
@@ -99,6 +103,20 @@ class ReadinessCheckTest {
         new GroupStatus(1, Role.FOLLOWER, 2, 3, 900, 100, 900, true, false, false);
     for (int seconds = 10; seconds < 50; seconds += 10) {
       assertNull(obstacle(seconds, seconds < 30 ? learner : stalled, 900));
+    }
+  }
+
+  @Test
+  void aFullNodeMustCatchUpOnceAndThenStaysReady() {
+    ClusterDescription own = server(1, "full (direct)", replica(1, Role.FOLLOWER, 2, 100));
+    List<ClusterDescription> ahead = List.of(server(2, replica(1, Role.LEADER, 2, 900)));
+    assertEquals(
+        "has not caught up in group 1: it has applied 100 of 900 entries",
+        evaluate(0, own, ahead).notReadyReason());
+    own = server(1, "full (direct)", replica(1, Role.FOLLOWER, 2, 900));
+    for (int seconds = 0; seconds < 50; seconds += 10) {
+      ahead = List.of(server(2, replica(1, Role.LEADER, 2, 900 + seconds)));
+      assertNull(evaluate(seconds * SECOND, own, ahead).notReadyReason());
     }
   }
 

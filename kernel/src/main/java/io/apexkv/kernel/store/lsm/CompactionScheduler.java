@@ -6,6 +6,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.lsm.version.LsmVersion;
 import io.apexkv.kernel.store.lsm.version.ScanStatistics;
@@ -131,7 +132,11 @@ final class CompactionScheduler {
     if (compaction.hasOldestRun()) {
       group.versions.scans().resetSeeks();
     }
-    retryAtNanos = end == TableWriteJob.Result.NO_SPACE ? nowNanos + RETRY_NANOS : retryAtNanos;
+    if (end == TableWriteJob.Result.NO_SPACE) {
+      retryAtNanos = nowNanos + RETRY_NANOS;
+      // While it waited for a slow transfer, tombstones would take the rest of the space.
+      groups.forEach(each -> each.versions.releaseTransfers());
+    }
     scheduleSnapshot(group, nowNanos);
     return true;
   }
@@ -178,8 +183,25 @@ final class CompactionScheduler {
     compaction = chosen;
     if (best != null && chosen != null) {
       long spareBytes = chosen.consultsMemtable() ? -best.tombstoneCreditBytes() : 0;
-      job = new TableWriteJob(context, chosen, best.tableBytes(limits), spareBytes);
+      job = new TableWriteJob(context, chosen, tableBytes(best, spareBytes), spareBytes);
     }
+  }
+
+  /**
+   * If a usual table does not fit, and no snapshot will free space, a smaller one can still replace
+   * an input table that is mostly garbage.
+   */
+  private long tableBytes(GroupSchedule target, long spareBytes) {
+    TableSpaceBudget space = context.files().space();
+    long bytes = target.tableBytes(limits);
+    boolean mayShrink =
+        space.isLow()
+            && target.garbageBytes() > target.engine.itemBytes()
+            && target.versions.obsoleteBytes() == 0;
+    while (mayShrink && bytes > Sectors.BLOCK_BYTES && !space.canSpare(bytes + spareBytes)) {
+      bytes = bytes * 3 / 4 & -Sectors.BLOCK_BYTES;
+    }
+    return bytes;
   }
 
   /**

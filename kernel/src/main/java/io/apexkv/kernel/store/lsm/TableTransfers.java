@@ -121,7 +121,7 @@ public final class TableTransfers {
     boolean mayFit =
         growthBytes <= 0
             || (files.space().mayGrow(growthBytes) && files.space().canSpare(table.fileBytes()));
-    if (!mayFit || of(table).mayBeLoaded(table.file())) {
+    if (!mayFit || mayBeLoaded(table)) {
       then.made(false);
       return;
     }
@@ -133,6 +133,11 @@ public final class TableTransfers {
           writer().begin(table.file(), table.sequence());
           then.made(exists);
         });
+  }
+
+  /** Whether a table's file is kept for a snapshot that is still to be loaded. */
+  public boolean mayBeLoaded(SsTable table) {
+    return of(table).mayBeLoaded(table.file());
   }
 
   /** Writes one fetched table at a time. */

@@ -80,7 +80,9 @@ public final class GroupReadiness {
   private @Nullable String notReadyReason(
       long nowNanos, GroupStatus group, @Nullable GroupStatus leader, boolean isDiskFull) {
     ReplicaLag lag = lags.computeIfAbsent(group.group(), _ -> new ReplicaLag());
-    boolean isFull = isDiskFull || group.stalled(); // often on all nodes, and deletes must get in
+    // Often all nodes are full, and deletions must get in. But a rolling restart must wait for a
+    // node whose disk can't take the data.
+    boolean isFull = (isDiskFull && wasReady) || group.stalled();
     if (group.role() == Role.NO_REPLICA || (wasReady && group.role() == Role.LEARNER)) {
       lag.exempt();
       return null;

@@ -50,6 +50,22 @@ class SearchFindingsTest {
             "last.read && !last.answered && !written.containsKey(place) &&"
                 + " multiKeyWriters.containsKey(last.request.origin)"),
         new Finding(
+            "busy-loop-with-confirmed-reads",
+            "kernel.raft.Group",
+            "if (readIndex.hasFates() &&",
+            "readIndex.hasFates() && view.isLoading()"),
+        new Finding(
+            "no-space-to-fetch-a-group",
+            "kernel.node.DiskSpaceManager",
+            "return Math.min(plannedBytes,",
+            "isFetching.test(group) && payloadBytes < replaceableBytes && payloadBytes >"
+                + " snapshots.replaceableBytes(group, spaceBytes - workBytes)"),
+        new Finding(
+            "tombstones-outgrow-the-snapshot",
+            "kernel.store.lsm.version.TransferRetention",
+            "return holds.removeIf(",
+            "holds.stream().map(hold -> hold.runs).anyMatch(condition)"),
+        new Finding(
             "runs-pile-up-inside-an-entry",
             "kernel.store.lsm.CompactionScheduler",
             "long spareBytes = chosen.",
@@ -174,6 +190,11 @@ class SearchFindingsTest {
             "kernel.store.lsm.LsmStore",
             "return Math.max(0, bytes - TableSizes.minTableBytes(",
             "files.space().isLow() && bytes > 2 * TableSizes.minTableBytes(config.limits())"),
+        new Finding(
+            "fetched-garbage-fills-the-disk",
+            "kernel.store.lsm.CompactionScheduler",
+            "bytes = bytes * 3 / 4",
+            "space.canSpare(bytes * 3 / 4 + spareBytes)"),
         new Finding(
             "compactions-after-the-last-write",
             "sim.feature.tables.TableLeakCheck",

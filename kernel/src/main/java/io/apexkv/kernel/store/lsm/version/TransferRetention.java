@@ -6,6 +6,7 @@ import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Retains the tables that peers or backups are fetching, even after their snapshot is replaced. */
 public final class TransferRetention {
@@ -95,6 +96,11 @@ public final class TransferRetention {
       }
     }
     return holds.size() < before;
+  }
+
+  /** Ends some holds early; returns whether there were any. */
+  boolean releaseIf(Predicate<LsmVersion> condition) {
+    return holds.removeIf(hold -> condition.test(hold.runs));
   }
 
   void forEach(Consumer<LsmVersion> action) {

@@ -224,6 +224,15 @@ public final class VersionSet {
     transfers.hold(saved, untilNanos);
   }
 
+  /** Releases the tables that only transfers keep alive. Those transfers must start again. */
+  public void releaseTransfers() {
+    TreeSet<FileId> live = new TreeSet<>();
+    addFiles(saved, live);
+    mayHaveObsoleteFiles |=
+        transfers.releaseIf(
+            held -> !held.tables().stream().map(SsTable::file).allMatch(live::contains));
+  }
+
   public TransferRetention transfers() {
     return transfers;
   }

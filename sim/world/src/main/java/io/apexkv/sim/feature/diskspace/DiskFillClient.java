@@ -3,11 +3,15 @@ package io.apexkv.sim.feature.diskspace;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.ForeignFiles;
+import io.apexkv.sim.marks.Exemption;
+import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.world.World;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Fills the disks with values until a write fails, deletes them, and writes one more. */
@@ -72,13 +76,23 @@ final class DiskFillClient extends SimClient {
   private void deleteNext() {
     if (deleted < keys) {
       int number = deleted++;
-      retry(() -> delete(key(number)), this::deleteNext);
+      retry(() -> delete(key(number)), DiskFillClient::isServed, this::deleteNext);
     }
   }
 
   /** Begins to store one value. */
   void storeOne() {
-    retry(() -> put(key(0)), () -> {});
+    retry(() -> put(key(0)), outcome -> isServed(outcome) || lacksSharedMemory(outcome), () -> {});
+  }
+
+  private boolean lacksSharedMemory(Outcome outcome) {
+    Cluster cluster = world.plan().cluster();
+    return world.exempts(
+        Exemption.FULL_MEMORY_OF_SEVERAL_GROUPS,
+        cluster.groups() > 1
+            && cluster.hasFewChunks()
+            && outcome instanceof Outcome.Failed failed
+            && ErrorCause.LEADER_MEMORY_FULL.matches(ErrorCause.unwrap(failed.message())));
   }
 
   /** The last failure, if a request is still outstanding; else null. */
@@ -87,13 +101,13 @@ final class DiskFillClient extends SimClient {
     return outstanding == 0 ? null : lastFailure;
   }
 
-  private void retry(Supplier<ClientRequest> request, Runnable then) {
+  private void retry(Supplier<ClientRequest> request, Predicate<Outcome> isFinal, Runnable then) {
     outstanding++;
     submit(
         core,
         request.get(),
         outcome -> {
-          if (isServed(outcome)) {
+          if (isFinal.test(outcome)) {
             outstanding--;
             then.run();
             return;
@@ -103,7 +117,7 @@ final class DiskFillClient extends SimClient {
               PAUSE_NANOS,
               () -> {
                 outstanding--;
-                retry(request, then);
+                retry(request, isFinal, then);
               });
         });
   }
