@@ -70,7 +70,7 @@ final class BankClient extends SimClient {
 
   /** The streams of a burst have separate accounts, so they do not wait for each other. */
   private void burst(int source, long untilNanos) {
-    if (world.nowNanos() < untilNanos && pending() < 2 * Bank.ACCOUNTS) {
+    if (!isStopped() && world.nowNanos() < untilNanos && pending() < 2 * Bank.ACCOUNTS) {
       send(
           bank.transfer(source, source ^ 1, amount()),
           _ -> later(1, () -> burst(source, untilNanos)));
