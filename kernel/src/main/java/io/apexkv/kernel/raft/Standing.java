@@ -125,6 +125,9 @@ final class Standing {
       promise.give(nowNanos);
     }
     resetElectionTimer(nowNanos);
+    if (replicas.isAlone() && !doubt.isInDoubt() && !draining) { // there is no leader to wait for
+      electionAtNanos = Math.max(nowNanos, promise.endNanos());
+    }
   }
 
   /** Something changed that makes this replica reluctant, or no longer so. */

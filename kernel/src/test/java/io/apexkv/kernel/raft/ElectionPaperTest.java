@@ -118,6 +118,16 @@ class ElectionPaperTest {
   }
 
   @Test
+  void onlyALoneVoterCampaignsBeforeItsElectionTimeout() {
+    for (int nodes = 1; nodes <= 2; nodes++) {
+      TestNode node = withLog(nodes, 1, 1);
+      node.elapse(LeasePromise.NANOS);
+      node.flush();
+      assertEquals(nodes == 1, node.group(1).view().role() != Role.FOLLOWER, nodes + " voters");
+    }
+  }
+
+  @Test
   void votesOfAnotherTermDoNotCount() {
     TestNode node = fresh(3);
     timeOut(node);

@@ -43,6 +43,8 @@ public final class Sectors {
   private static final int NUMBER_AT = 504;
   private static final int CRC_AT = 508;
 
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(SECTOR_BYTES).asReadOnlyBuffer();
+
   private static final int CONTEXT_BYTES = 40;
   private static final int CONTEXT_FILE_AT = 24;
   private static final int CONTEXT_OFFSET_AT = 32;
@@ -227,11 +229,8 @@ public final class Sectors {
   }
 
   public static boolean isZero(ByteBuffer buffer, int offset) {
-    for (int at = offset; at < offset + SECTOR_BYTES; at += Long.BYTES) {
-      if (buffer.getLong(at) != 0) {
-        return false;
-      }
-    }
-    return true;
+    // Recovery checks up to a segment of zeros on a cold JVM, where only an intrinsic is fast.
+    return buffer.getLong(offset + NUMBER_AT) == 0
+        && buffer.slice(offset, SECTOR_BYTES).mismatch(ZEROS) < 0;
   }
 }

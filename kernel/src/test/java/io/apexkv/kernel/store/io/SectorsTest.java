@@ -75,6 +75,16 @@ class SectorsTest {
   }
 
   @Test
+  void anyBitMakesASectorOfZerosInvalid() {
+    ByteBuffer buffer = ByteBuffer.allocate(512);
+    for (int bit = 0; bit < 512 * 8; bit++) {
+      flip(buffer, bit);
+      assertEquals(Kind.INVALID, sectors.classify(FILE, 0, buffer, 0), "bit " + bit);
+      flip(buffer, bit);
+    }
+  }
+
+  @Test
   void anyFlippedBitIsFound() {
     ByteBuffer buffer = stamped();
     for (int bit = 0; bit < 512 * 8; bit++) {
