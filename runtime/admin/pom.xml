@@ -49,4 +49,25 @@
       </resource>
     </resources>
   </build>
+
+  <profiles>
+    <!-- What runs a node in a test; -Dfast compiles no tests and so makes no jar of them. -->
+    <profile>
+      <id>contract</id>
+      <activation>
+        <property>
+          <name>!fast</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.apexkv</groupId>
+          <artifactId>apexkv-server</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -132,7 +132,7 @@ public final class Bootstrap {
                   isPositional,
                   AdminClient.fanOut(others, peer -> PeerState.of(dialer, peer)));
           switch (step) {
-            case BootstrapStep.Agree _ when !hasListened -> Thread.sleep(PAUSE);
+            case BootstrapStep.Agree _ when !hasListened -> port.listen(PAUSE);
             case BootstrapStep.Agree(ClusterId cluster) -> {
               self = self.agreeing(cluster);
               file.save(self.line());

@@ -4,7 +4,6 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Hello;
-import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
@@ -37,21 +37,34 @@ final class FounderPort implements AutoCloseable {
   private static final int SILENCE_MILLIS = 500;
 
   private static final int HANDSHAKE_MILLIS = 5_000;
+  private static final int LISTEN_POLL_MILLIS = 10;
 
-  /** A server dials a peer that refused it again within a second; a silent one takes longer. */
-  private static final long LISTEN_NANOS = 3 * NetBounds.DEFAULT.dialMostNanos();
+  /**
+   * A server redials a peer that has refused it within half a second, and version 0.2.0 within one.
+   * A peer that was silent takes longer.
+   */
+  private static final long LISTEN_NANOS = 3_000_000_000L;
+
+  /** Loopback is never silent. */
+  private static final long LOOPBACK_LISTEN_NANOS = 1_250_000_000L;
 
   private final List<ServerSocketChannel> listeners;
   private final ServerTls tls;
   private final List<Thread> threads = new ArrayList<>();
-  private final long openedNanos;
+  private final long listensUntilNanos;
+
+  /** The connections that have arrived in that time, and may still turn out to be a server's. */
+  private final AtomicInteger undecided = new AtomicInteger();
+
   private volatile Founder told;
   private volatile boolean wasGreeted;
 
   FounderPort(NodeSettings settings, Founder first) throws StartRefused {
     tls = settings.tls();
     listeners = Node.listen(settings);
-    openedNanos = System.nanoTime();
+    boolean isLoopback =
+        listeners.stream().allMatch(each -> each.socket().getInetAddress().isLoopbackAddress());
+    listensUntilNanos = System.nanoTime() + (isLoopback ? LOOPBACK_LISTEN_NANOS : LISTEN_NANOS);
     told = first;
     for (ServerSocketChannel each : listeners) {
       threads.add(Thread.ofPlatform().daemon().name("founder").start(() -> serve(each)));
@@ -65,7 +78,15 @@ final class FounderPort implements AutoCloseable {
 
   /** Whether the port has been open so long that a running server would have connected. */
   boolean hasListened() {
-    return System.nanoTime() - openedNanos >= LISTEN_NANOS;
+    return System.nanoTime() - listensUntilNanos >= 0 && undecided.get() == 0;
+  }
+
+  /** Waits until it {@link #hasListened}, at most for this time. */
+  void listen(Duration timeout) throws InterruptedException {
+    long endNanos = System.nanoTime() + timeout.toNanos();
+    while (!hasListened() && System.nanoTime() - endNanos < 0) {
+      Thread.sleep(LISTEN_POLL_MILLIS);
+    }
   }
 
   /** Whether a server of any cluster has connected. */
@@ -77,7 +98,16 @@ final class FounderPort implements AutoCloseable {
     while (listener.isOpen()) {
       try {
         Socket asker = listener.accept().socket();
-        Thread.startVirtualThread(() -> answer(asker));
+        int count = System.nanoTime() - listensUntilNanos < 0 ? 1 : 0;
+        undecided.addAndGet(count);
+        Thread.startVirtualThread(
+            () -> {
+              try {
+                answer(asker);
+              } finally {
+                undecided.addAndGet(-count);
+              }
+            });
       } catch (IOException gone) {
         // The other side asks again, or the port was closed.
       }

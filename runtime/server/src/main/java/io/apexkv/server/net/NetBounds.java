@@ -54,7 +54,7 @@ public record NetBounds(
           60 * SECOND,
           10 * SECOND,
           SECOND / 50,
-          SECOND);
+          SECOND / 2);
 
   public NetBounds {
     if (backlogCloseBytes < backlogPauseBytes || peerCreditBytes < 4 << 20) {
