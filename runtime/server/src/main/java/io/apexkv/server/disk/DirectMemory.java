@@ -27,6 +27,9 @@ public final class DirectMemory implements Memory {
 
   private static final int REGION_BYTES = 16 << 20;
 
+  /** Below this, memory grows by single chunks, so that a node with little data stays small. */
+  private static final int SMALL_NODE_BYTES = 64 << 20;
+
   /** With so few free chunks the next region is begun; a busy node takes one in 50 ms. */
   private static final int FEW = 1;
 
@@ -98,7 +101,8 @@ public final class DirectMemory implements Memory {
       return CompletableFuture.supplyAsync(
           () -> shared.allocate(chunkBytes, ALIGNMENT_BYTES).asByteBuffer(), Runnable::run);
     }
-    int bytes = Math.min(unallocated, Math.max(1, REGION_BYTES / chunkBytes)) * chunkBytes;
+    long regionBytes = takenBytes() < SMALL_NODE_BYTES ? chunkBytes : REGION_BYTES;
+    int bytes = Math.min(unallocated, (int) Math.max(1, regionBytes / chunkBytes)) * chunkBytes;
     return CompletableFuture.supplyAsync(
         () -> allocate(bytes), task -> Thread.ofPlatform().daemon().name("memory").start(task));
   }

@@ -36,28 +36,38 @@ class DirectMemoryTest {
   @Test
   void chunksOfSeveralRegionsDoNotOverlap() {
     int chunkBytes = 1 << 20;
-    DirectMemory memory = new DirectMemory(chunkBytes, 40L << 20);
+    DirectMemory memory = new DirectMemory(chunkBytes, 100L << 20);
     List<ByteBuffer> chunks = new ArrayList<>();
-    for (int i = 0; i < 40; i++) {
-      assertEquals(40 - i, memory.available());
+    for (int i = 0; i < 100; i++) {
+      assertEquals(100 - i, memory.available());
       ByteBuffer chunk = chunk(memory);
       assertEquals(0, chunk.alignmentOffset(0, 4096));
       chunk.putInt(0, i).putInt(chunkBytes - 4, i);
       chunks.add(chunk);
     }
     assertNull(memory.take());
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < 100; i++) {
       assertEquals(i, chunks.get(i).getInt(0));
       assertEquals(i, chunks.get(i).getInt(chunkBytes - 4));
     }
   }
 
-  /** Regions have 16 MiB: the second is there before a chunk of it is asked for. */
+  @Test
+  void aNodeWithLittleDataAllocatesLittleMoreThanItTakes() {
+    long before = allocatedBytes();
+    DirectMemory memory = new DirectMemory(1 << 20, 128L << 20);
+    chunk(memory);
+    assertTrue(allocatedBytes() - before < 3 << 20);
+  }
+
+  /** After 64 MiB, regions have 16 MiB: one is there before a chunk of it is asked for. */
   @Test
   void theNextRegionIsAllocatedAheadOfItsNeed() throws Exception {
     int chunkBytes = 1 << 20;
-    DirectMemory memory = new DirectMemory(chunkBytes, 64L << 20);
-    chunk(memory);
+    DirectMemory memory = new DirectMemory(chunkBytes, 128L << 20);
+    for (int i = 0; i < 65; i++) {
+      chunk(memory);
+    }
     long withOneRegion = allocatedBytes();
     for (int i = 1; i < 15; i++) {
       chunk(memory); // the last of them leaves one chunk
@@ -67,7 +77,7 @@ class DirectMemoryTest {
       assertTrue(System.nanoTime() < until, "nobody allocates the next region");
       TimeUnit.MILLISECONDS.sleep(1);
     }
-    assertEquals(64 - 15, memory.available());
+    assertEquals(128 - 64 - 15, memory.available());
   }
 
   /** Of all direct buffers in this process. */
