@@ -151,12 +151,17 @@ final class Watchdog {
   }
 
   private void patrol() {
+    boolean isIdle = false;
     while (!isStopped) {
       try {
         Thread.interrupted();
-        LockSupport.parkNanos(TICK_NANOS);
-        unfinished().forEach(this::inspect);
+        // A timeout that begins during the longer pause is not due before its end.
+        LockSupport.parkNanos(isIdle ? GRACE_NANOS : TICK_NANOS);
+        isIdle = false;
+        List<Step> steps = unfinished();
+        steps.forEach(this::inspect);
         queued.forEach(this::inspect);
+        isIdle = steps.isEmpty() && !queued.iterator().hasNext();
       } catch (VirtualMachineError ignored) {
         // The next tick tries again.
       }

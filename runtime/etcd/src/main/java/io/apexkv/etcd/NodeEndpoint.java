@@ -13,7 +13,7 @@ import io.apexkv.etcd.service.Retention;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.server.access.AuthState;
-import io.apexkv.server.meter.DiskTimes;
+import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.TlsMode;
@@ -138,7 +138,7 @@ public final class NodeEndpoint {
                 while (launcher.isMoving()) {
                   Thread.sleep(ClusterLink.POLL_INTERVAL);
                 }
-                serve(launcher.settings(), node.meters().disk(), node.logins(), keyspace);
+                serve(launcher.settings(), node.meters(), node.logins(), keyspace);
               } catch (UserMistake mistake) {
                 failure = mistake;
               } catch (InterruptedException | RuntimeException bug) {
@@ -155,20 +155,21 @@ public final class NodeEndpoint {
             });
   }
 
-  private void serve(NodeSettings node, DiskTimes disk, AuthState logins, String keyspace)
+  private void serve(NodeSettings node, NodeMeters meters, AuthState logins, String keyspace)
       throws InterruptedException {
     var own =
         new LocalMember.Settings(
             node.node(),
             node.dataDirectory(),
-            disk,
+            meters,
             node.localAddress(),
             node.tls().peers() == TlsMode.REQUIRE ? "https://" : "http://",
             settings.name,
             settings.clientUrls,
             settings.ownsCluster);
     try (ClusterLink link =
-            ClusterLink.await(List.of(own.address()), keyspace, settings.ownsCluster);
+            ClusterLink.await(
+                List.of(own.address()), keyspace, settings.ownsCluster, meters::activity);
         LocalMember member = LocalMember.start(link, own, this::removed);
         EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
       awaitUsers(link, logins);

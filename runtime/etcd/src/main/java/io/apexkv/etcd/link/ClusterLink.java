@@ -34,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -55,6 +56,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private final String name;
   private final LeaderTimeouts timeouts;
   private final LeaderPoller poll;
+  private final IdleThrottle keyspacePolls;
   private final Thread pollThread =
       Thread.ofPlatform().daemon().name("etcd-link").unstarted(this::pollLoop);
 
@@ -74,8 +76,10 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   /** The id of the open keyspace. It is served once the users have been polled after it. */
   private volatile int foundKeyspace;
 
-  private ClusterLink(List<String> seeds, String name, LeaderTimeouts timeouts) {
+  private ClusterLink(
+      List<String> seeds, String name, LeaderTimeouts timeouts, LongSupplier activity) {
     this.timeouts = timeouts;
+    keyspacePolls = new IdleThrottle(activity);
     this.seeds = List.copyOf(seeds);
     this.name = name;
     poll = new LeaderPoller(seeds, this::isServed);
@@ -92,13 +96,15 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
    * @throws UserMistake if the cluster refuses, so that waiting would not help
    */
   public static ClusterLink await(List<String> seeds, String name) throws InterruptedException {
-    return await(seeds, name, false);
+    return await(seeds, name, false, System::nanoTime); // remote nodes never count as idle
   }
 
   /**
    * @param staysClosed whether a dropped keyspace with authentication prevents the creation
+   * @param activity of the node in this process; see {@link IdleThrottle}
    */
-  public static ClusterLink await(List<String> seeds, String name, boolean staysClosed)
+  public static ClusterLink await(
+      List<String> seeds, String name, boolean staysClosed, LongSupplier activity)
       throws InterruptedException {
     ClusterLink link;
     try (LeaderPoller first = new LeaderPoller(seeds, _ -> true)) {
@@ -108,7 +114,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
                 var _ = first.ask();
                 return first.electionTimeout();
               });
-      link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout));
+      link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout), activity);
     }
     try {
       link.begin(staysClosed);
@@ -246,15 +252,14 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   }
 
   private static <T> T retry(Attempt<T> attempt) throws InterruptedException {
-    OutageLogger errorLog = new OutageLogger();
+    StartupRetry retry = new StartupRetry();
     while (true) {
       try {
         return attempt.run();
       } catch (IOException failed) {
         String error = String.valueOf(failed.getMessage());
         requireNoRefusal(error);
-        errorLog.note(error);
-        Thread.sleep(POLL_INTERVAL);
+        retry.pauseAfter(error);
       }
     }
   }
@@ -367,7 +372,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   /** Does not recreate a dropped keyspace, because an import may be about to create it. */
   private void refreshKeyspaceId() {
-    if (!isFinding) {
+    if (!isFinding && keyspacePolls.isDue()) {
       isFinding = true;
       HistoryCalls.list(
           reads::submit,

@@ -10,13 +10,14 @@ import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.link.ClusterLink;
-import io.apexkv.etcd.link.OutageLogger;
+import io.apexkv.etcd.link.IdleThrottle;
+import io.apexkv.etcd.link.StartupRetry;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
-import io.apexkv.server.meter.DiskTimes;
+import io.apexkv.server.meter.NodeMeters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,7 @@ public final class LocalMember implements AutoCloseable {
   public record Settings(
       int server,
       Path directory,
-      DiskTimes disk,
+      NodeMeters meters,
       String address,
       String scheme,
       String name,
@@ -112,7 +113,7 @@ public final class LocalMember implements AutoCloseable {
    */
   public static LocalMember start(ClusterLink link, Settings settings, Runnable onRemoval)
       throws InterruptedException {
-    OutageLogger errors = new OutageLogger();
+    StartupRetry retry = new StartupRetry();
     while (true) {
       try {
         LocalMember member = new LocalMember(link, settings);
@@ -120,8 +121,7 @@ public final class LocalMember implements AutoCloseable {
         member.repeat(() -> member.reconcile(onRemoval));
         return member;
       } catch (IOException | ApexException | CompletionException unavailable) {
-        errors.note(String.valueOf(unavailable.getMessage()));
-        Thread.sleep(ClusterLink.POLL_INTERVAL);
+        retry.pauseAfter(String.valueOf(unavailable.getMessage()));
       }
     }
   }
@@ -278,10 +278,13 @@ public final class LocalMember implements AutoCloseable {
 
   /** An exception must not end the repetitions. */
   private void repeat(Runnable task) {
+    IdleThrottle throttle = new IdleThrottle(settings.meters::activity);
     Runnable guarded =
         () -> {
           try {
-            task.run();
+            if (throttle.isDue()) {
+              task.run();
+            }
           } catch (RuntimeException failed) {
             LOG.warn("the member's poll has failed, and is repeated: {}", failed.toString());
           }

@@ -94,7 +94,7 @@ final class EndpointMetrics {
         () -> local == null ? served.leaderStatus().appliedIndex() : local.raft().applied());
     if (local != null) {
       gauge("etcd_server_is_leader", "1 if this member leads.", () -> local.isLeader() ? 1 : 0);
-      Collector wal = () -> walDurations(local.settings().disk());
+      Collector wal = () -> walDurations(local.settings().meters().disk());
       registry.register(wal);
     }
     gauge(

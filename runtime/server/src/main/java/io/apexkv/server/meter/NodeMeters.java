@@ -27,6 +27,7 @@ public final class NodeMeters {
   private final AtomicLong clients = new AtomicLong();
   private final AtomicLong memoryBytes = new AtomicLong();
   private final AtomicLong redisSplits = new AtomicLong();
+  private final AtomicLong activity = new AtomicLong();
   private final AtomicLong flushedNanos;
 
   /** All answers of a flush share one reading of the clock, because there may be thousands. */
@@ -75,6 +76,15 @@ public final class NodeMeters {
   /** How often the kernel reported an event. */
   public long events(Trace event) {
     return events.get(event.ordinal());
+  }
+
+  /** Counts disk writes, events and lost peers. While it is constant, the node is idle. */
+  public long activity() {
+    return activity.getOpaque();
+  }
+
+  private void countActivity() {
+    activity.setOpaque(activity.getPlain() + 1);
   }
 
   /** Redis commands that ran key by key, or partition by partition. */
@@ -126,6 +136,7 @@ public final class NodeMeters {
     long nowNanos = nanoClock.getAsLong();
     disk.began(nowNanos, ticket, file, DiskTimes.Access.WRITE);
     snapshots.writing(nowNanos, file, fileOffset);
+    countActivity();
   }
 
   /** For the host: the kernel reported an event. */
@@ -136,6 +147,7 @@ public final class NodeMeters {
       snapshots.ended(nanoClock.getAsLong(), group, SnapshotTimes.Origin.FETCHED);
     }
     events.setOpaque(event.ordinal(), events.getPlain(event.ordinal()) + 1);
+    countActivity();
   }
 
   /** For the host: the kernel sends these frames to a peer. */
@@ -160,6 +172,7 @@ public final class NodeMeters {
   void peerDown(int peer) {
     sentAppends.disconnected(peer);
     receivedAppends.disconnected(peer);
+    countActivity();
   }
 
   void diskEnded(long ticket) {
