@@ -22,6 +22,7 @@ var (
 	size     = flag.Int("size", 10000, "keys or watchers")
 	page     = flag.Int("page", 500, "keys in a page of a list")
 	duration = flag.Duration("time", 3*time.Second, "length of the turn")
+	cold     = flag.Bool("cold", false, "skips the warm-up")
 )
 
 func main() {
@@ -33,7 +34,9 @@ func main() {
 	time.AfterFunc(*duration+2*time.Minute, func() { log.Fatal("the store does not respond") })
 
 	workers := prepare()
-	run(workers, min(*duration/4, time.Second))
+	if !*cold {
+		run(workers, min(*duration/4, time.Second))
+	}
 	client, servers, start := cpuMicros("self"), cpuMicros(flag.Args()...), time.Now()
 	millis := run(workers, *duration)
 	seconds, count := time.Since(start).Seconds(), float64(len(millis))

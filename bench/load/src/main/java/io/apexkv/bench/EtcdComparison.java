@@ -63,10 +63,14 @@ public record EtcdComparison(
   private static double residentMib(Target store) throws IOException {
     DoubleStream.Builder all = DoubleStream.builder();
     for (Target.Server server : store.servers()) {
-      String status = Files.readString(Path.of("/proc/" + server.pid() + "/status"));
-      all.add(Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1")) / 1024.0);
+      all.add(residentMib(server.pid()));
     }
     return Figure.Pair.median(all.build().toArray());
+  }
+
+  static double residentMib(long pid) throws IOException {
+    String status = Files.readString(Path.of("/proc/" + pid + "/status"));
+    return Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1")) / 1024.0;
   }
 
   /** The turns of both stores with the Go client. */

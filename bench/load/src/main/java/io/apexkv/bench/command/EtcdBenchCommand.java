@@ -3,6 +3,7 @@ package io.apexkv.bench.command;
 import io.apexkv.bench.BenchmarkCluster;
 import io.apexkv.bench.EtcdComparison;
 import io.apexkv.bench.HistoryBenchmark;
+import io.apexkv.bench.StartupComparison;
 import io.apexkv.bench.etcd.ConfigMaps;
 import io.apexkv.bench.etcd.GoClient;
 import io.apexkv.bench.rivals.KubeApiServer;
@@ -17,6 +18,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,7 @@ import picocli.CommandLine.Parameters;
     name = "etcd",
     description = {
       "Compares three members of 'apex as-etcd' with three members of etcd,"
-          + " through the same clients.",
+          + " through the same clients. The part 'start' compares single new members.",
       "It starts its own servers and removes them afterwards. The part 'history' needs no etcd: it"
           + " writes a history beyond memory, kills all nodes, reads the past, and compacts it."
     },
@@ -44,17 +46,21 @@ final class EtcdBenchCommand extends FigureCommand {
   private static final String KUBERNETES = "kubernetes";
   private static final String TXN = "txn";
   private static final String HISTORY = "history";
+  private static final String START = "start";
+
+  /** The length of the light load and of the idle time, in multiples of --seconds. */
+  private static final int LIGHT_TURNS = 7;
 
   /** The parts, in execution order. Puts come late, because they leave a long history. */
   private static final List<String> COMPARED =
-      List.of("idle", "get", "watch", "list", KUBERNETES, "put", TXN);
+      List.of(START, "idle", "get", "watch", "list", KUBERNETES, "put", TXN);
 
   @Parameters(
       paramLabel = "PART",
       arity = "0..*",
       description =
-          "idle, get, watch, list, kubernetes, put, txn or history. Default: all but history;"
-              + " kubernetes only if kube-apiserver is on the PATH.")
+          "start, idle, get, watch, list, kubernetes, put, txn or history. Default: all but start"
+              + " and history; kubernetes only if kube-apiserver is on the PATH.")
   private List<String> parts = new ArrayList<>();
 
   @Option(
@@ -134,6 +140,10 @@ final class EtcdBenchCommand extends FigureCommand {
     if (parts.contains(HISTORY)) {
       requireFreeSpace(dataDir);
     }
+    if (compared.remove(START)) {
+      Duration period = Duration.ofSeconds((long) LIGHT_TURNS * seconds);
+      figures.addAll(new StartupComparison(dataDir, rounds, period, go(), progress).measure());
+    }
     // After the other parts, etcd's transactions are ten times slower than in a new store.
     boolean hasTransactions = compared.remove(TXN);
     if (!compared.isEmpty()) {
@@ -150,6 +160,10 @@ final class EtcdBenchCommand extends FigureCommand {
     }
   }
 
+  private @Nullable GoClient go() {
+    return goClient == null ? null : new GoClient(goClient);
+  }
+
   private List<String> compared() {
     for (String part : parts) {
       if (!COMPARED.contains(part) && !part.equals(HISTORY)) {
@@ -159,7 +173,7 @@ final class EtcdBenchCommand extends FigureCommand {
       }
     }
     List<String> chosen = new ArrayList<>(COMPARED);
-    chosen.removeIf(part -> !parts.isEmpty() && !parts.contains(part));
+    chosen.removeIf(part -> parts.isEmpty() ? part.equals(START) : !parts.contains(part));
     if (!chosen.isEmpty() && Rival.etcd().missing() != null) {
       throw new UserMistake(
           ExitCodes.FAILED,
@@ -197,13 +211,7 @@ final class EtcdBenchCommand extends FigureCommand {
     try (Rival ours = Rival.apexAsEtcd(dataDir, memoryBytes);
         Rival etcd = Rival.etcd().start(dataDir)) {
       EtcdComparison both =
-          new EtcdComparison(
-              ours,
-              etcd,
-              rounds,
-              TimeUnit.SECONDS.toNanos(seconds),
-              goClient == null ? null : new GoClient(goClient),
-              progress);
+          new EtcdComparison(ours, etcd, rounds, TimeUnit.SECONDS.toNanos(seconds), go(), progress);
       for (String part : chosen) {
         figures.addAll(
             switch (part) {

@@ -4,6 +4,7 @@ import io.apexkv.bench.load.Target;
 import io.apexkv.console.shell.Subprocess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,16 +27,26 @@ public record GoClient(Path program) {
    */
   public Turn run(Target store, String workload, int size, int pageKeys, long nanos)
       throws IOException {
-    List<String> command =
+    List<String> arguments =
         new ArrayList<>(
             List.of(
-                program.toAbsolutePath().toString(),
-                "-endpoint=127.0.0.1:" + store.address(0).getPort(),
                 "-workload=" + workload,
                 "-size=" + size,
                 "-page=" + pageKeys,
                 "-time=" + nanos + "ns"));
-    store.servers().forEach(server -> command.add(Long.toString(server.pid())));
+    store.servers().forEach(server -> arguments.add(Long.toString(server.pid())));
+    return run(store.address(0).getPort(), arguments);
+  }
+
+  /** Puts without a warm-up, but after each of the 256 callers has created its key. */
+  public Turn firstPuts(int port, Duration time) throws IOException {
+    return run(
+        port, List.of("-workload=put", "-size=256", "-cold", "-time=" + time.toNanos() + "ns"));
+  }
+
+  private Turn run(int port, List<String> arguments) throws IOException {
+    List<String> command = new ArrayList<>(arguments);
+    command.addAll(0, List.of(program.toAbsolutePath().toString(), "-endpoint=127.0.0.1:" + port));
     Subprocess run = Subprocess.run(command);
     if (!run.succeeded() || !run.output().matches("([\\d.]+ ){4}[\\d.]+")) {
       throw new IOException("the Go client has failed: " + run.output());

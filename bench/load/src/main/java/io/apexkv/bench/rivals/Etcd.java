@@ -4,6 +4,7 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Wire;
 import io.apexkv.cli.tls.CertFolder;
+import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -94,6 +95,15 @@ final class Etcd extends ReplicatedRival {
   @Override
   public Wire wire(Load load) {
     return new EtcdWire(load, "127.0.0.1:" + leaderPort());
+  }
+
+  /** The command of {@code apex as-etcd}, through the launcher if that runs this process. */
+  static List<String> apexProgram() {
+    String launcher = System.getProperty("apex.program");
+    String classPath = System.getProperty("java.class.path");
+    return launcher == null
+        ? List.of(Subprocess.JAVA, "-cp", classPath, "io.apexkv.cli.Main", "as-etcd")
+        : List.of(Path.of(launcher).toAbsolutePath().toString(), "as-etcd");
   }
 
   static Kind kind(boolean hasTls) {

@@ -2,7 +2,6 @@ package io.apexkv.bench.rivals;
 
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
-import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
@@ -85,13 +84,7 @@ public interface Rival extends Target, Closeable {
   /** Starts three members of {@code apex as-etcd}, with the flags that {@link #etcd} gets. */
   static Rival apexAsEtcd(Path parent, long memoryBytes) throws IOException {
     List<String> program = new ArrayList<>(List.of("env", "APEX_NODE_MEMORY=" + memoryBytes));
-    String launcher = System.getProperty("apex.program");
-    program.addAll(
-        launcher == null
-            ? List.of(
-                Subprocess.JAVA, "-cp", System.getProperty("java.class.path"), "io.apexkv.cli.Main")
-            : List.of(Path.of(launcher).toAbsolutePath().toString()));
-    program.add("as-etcd");
+    program.addAll(Etcd.apexProgram());
     return new Etcd(parent, program, false).started();
   }
 

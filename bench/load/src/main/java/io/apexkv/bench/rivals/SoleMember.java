@@ -1,0 +1,113 @@
+package io.apexkv.bench.rivals;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster of one member with etcd's default settings, from its first start on. */
+public final class SoleMember implements AutoCloseable {
+  private static final int TIMEOUT_MILLIS = 5_000;
+  private static final long START_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final byte[] PUT =
+      "{\"key\":\"YQ==\",\"value\":\"%s\"}"
+          .formatted(Base64.getEncoder().encodeToString(new byte[2000]))
+          .getBytes(StandardCharsets.US_ASCII);
+
+  private final Programs programs;
+  private final List<String> command;
+  private final int port;
+  private Process process;
+  private double startSeconds;
+
+  /** Starts the member, and waits for its first write. */
+  private SoleMember(Path parent, List<String> program) throws IOException {
+    programs = new Programs(parent, "member");
+    List<Integer> ports = Programs.freePorts(2);
+    port = ports.getFirst();
+    String clients = "http://127.0.0.1:" + port;
+    String peers = "http://127.0.0.1:" + ports.getLast();
+    command = new ArrayList<>(program);
+    command.addAll(
+        List.of(
+            "--data-dir=data",
+            "--listen-client-urls=" + clients,
+            "--advertise-client-urls=" + clients,
+            "--listen-peer-urls=" + peers,
+            "--initial-advertise-peer-urls=" + peers,
+            "--initial-cluster=default=" + peers));
+    process = start();
+  }
+
+  public static SoleMember ofApex(Path parent) throws IOException {
+    return new SoleMember(parent, Etcd.apexProgram());
+  }
+
+  public static SoleMember ofEtcd(Path parent) throws IOException {
+    return new SoleMember(parent, List.of(Objects.toString(Programs.find(Etcd.PROGRAM))));
+  }
+
+  /** Sends SIGKILL, starts the member again, and waits for its first write. */
+  public void restart() throws IOException {
+    process.destroyForcibly().onExit().join();
+    process = start();
+  }
+
+  private Process start() throws IOException {
+    long beganNanos = System.nanoTime();
+    Process started = programs.start(command);
+    while (true) {
+      try {
+        put();
+        startSeconds = (System.nanoTime() - beganNanos) / 1e9;
+        return started;
+      } catch (IOException notYet) {
+        if (!started.isAlive() || System.nanoTime() - beganNanos > START_TIMEOUT_NANOS) {
+          throw programs.giveUp(new IOException("the member does not serve", notYet));
+        }
+        Programs.pause();
+      }
+    }
+  }
+
+  /** Writes 2,000 bytes through the JSON gateway, on a connection that stays open. */
+  public void put() throws IOException {
+    var call =
+        (HttpURLConnection)
+            URI.create("http://127.0.0.1:" + port + "/v3/kv/put").toURL().openConnection();
+    call.setReadTimeout(TIMEOUT_MILLIS);
+    call.setDoOutput(true);
+    try (OutputStream body = call.getOutputStream()) {
+      body.write(PUT);
+    }
+    try (InputStream response = call.getInputStream()) { // throws for an error status
+      response.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  /** From the latest launch to the first acknowledged write. */
+  public double startSeconds() {
+    return startSeconds;
+  }
+
+  public int port() {
+    return port;
+  }
+
+  public long pid() {
+    return process.pid();
+  }
+
+  @Override
+  public void close() throws IOException {
+    programs.close();
+  }
+}
