@@ -72,6 +72,10 @@ fi
 node_options="$huge_pages -Xmx256m $server_options"
 # gRPC's libraries use Unsafe, and Java would warn of that.
 grpc_options='--sun-misc-unsafe-memory-access=allow'
+# A node with an etcd endpoint. That sizes its bounds by the heap, and huge pages would raise its RSS. The trim returns
+# the compiler's memory. The optimizing compiler waits for more calls, so that a light load does not pay for it.
+member_options="-Xmn32m $server_options $grpc_options -Dio.netty.leakDetection.level=disabled
+  -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000 -XX:Tier2InvokeNotifyFreqLog=14"
 # The etcd endpoint sizes its bounds by its heap, and has nothing to lose in a restart.
 # Less inlining halves the compiler's work, and calls cost no more.
 etcd_options="$grpc_options -Xms256m -Xmn128m -XX:+ExitOnOutOfMemoryError
@@ -129,14 +133,26 @@ if [ "${0##*/}" = etcd ]; then set -- as-etcd "$@"; fi # bin/etcd of a release
 command=${1:-}
 main=io.apexkv.cli.Main
 classes=$(class_path "$app")
-node_cache=$app/node.aot
-# A release has a cache after `train`. Another one may be unpacked over it, so the cache is named after the jars.
-for trained in "$app"/node-*.aot; do
-  if [ "$shell" = "$app" ] && { [ "$command" = train ] || [ -e "$trained" ]; }; then
-    node_cache=$app/node-$(command -p cat "$app"/*.jar | command -p cksum | command -p tr ' ' -).aot
-    break
+
+# The folder of the ahead-of-time caches. Those of a release fit only its jars and this Java. `train` writes them to
+# lib. Otherwise the first server trains them in the user's cache folder. A cache is code, so the user must own that.
+caches=$app
+training_options=
+if [ "$shell" = "$app" ]; then
+  build=${apexkv_digest:-0}-java-$apexkv_java_release
+  caches=$app/aot-$build
+  own=${CACHE_DIRECTORY:-${XDG_CACHE_HOME:-$HOME/.cache}} # systemd sets the first
+  own=${own%%:*}/apexkv/aot
+  existing=$own
+  for _ in aot apexkv .cache; do [ -e "$existing" ] || existing=${existing%/*}; done
+  # shellcheck disable=SC3067
+  if [ "$command" != train ] && [ ! -e "$caches/etcd.aot" ] && [ -z "${own%%/*}" ] && [ -O "$existing" ]; then
+    caches=$own/$build
+    case $command in node | as-etcd | etcd | up | restart) training_options="$common_options $member_options" ;; esac
   fi
-done
+fi
+if [ "$command" = train ]; then training_options="$common_options $member_options ${APEX_JAVA_OPTS:-}"; fi
+
 if [ "$command" = sim ] && [ -e "$shell/spark.sh" ]; then
   case " $* " in *' --spark '* | *' --spark='*) . "$shell/spark.sh" ;; esac
 fi
@@ -149,17 +165,14 @@ set -- ${APEX_JAVA_OPTS:-} -cp "$classes_first$classes" "$main" "$@"
 cache=
 case $command in
 node | as-etcd)
+  cache=$caches/node.aot
   case "$command $* ${APEX_NODE_ETCD_PORT:+--etcd-port}" in
-  as-etcd* | *--etcd-port*) # its endpoint sizes its bounds by the heap, and huge pages would raise its RSS
-    node_options="-Xmn64m $server_options $grpc_options -Dio.netty.leakDetection.level=disabled
-      -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000" # the trim returns the compiler's memory
-    ;;
+  as-etcd* | *--etcd-port*) node_options=$member_options cache=$caches/etcd.aot ;;
   esac
   # shellcheck disable=SC2086
   set -- $node_options "$@"
   # Lets large allocations be huge pages, where the system has them (as NodeStarter does for `up`).
   export GLIBC_TUNABLES="glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES}"
-  cache=$node_cache
   ;;
 sim | mutants)
   # shellcheck disable=SC2086
@@ -169,11 +182,12 @@ sim | mutants)
 etcd)
   # shellcheck disable=SC2086
   set -- $etcd_options "$@"
+  cache=$caches/etcd.aot
   ;;
 scenario | replay | check | bench) ;; # long and hot: the full compiler
 *)
   set -- $short_options "$@"
-  cache=$app/commands.aot
+  cache=$caches/commands.aot
   ;;
 esac
 case $command in bench | import | export) set -- "$grpc_options" "$@" ;; esac
@@ -181,7 +195,9 @@ if [ -z "$classes_first" ]; then
   if [ -n "$cache" ] && [ -e "$cache" ]; then
     set -- "-XX:AOTCache=$cache" -XX:+VerifySharedSpaces '-Xlog:aot*=off,cds*=off' "$@"
   fi
-  set -- "-Dapex.nodeCache=$node_cache" "$@"
+  set -- "-Dapex.nodeCache=$caches/node.aot" "$@"
+  # shellcheck disable=SC2086,SC2116
+  if [ -n "$training_options" ]; then set -- "-Dapex.trainingOptions=$(echo $training_options)" "$@"; fi
 else
   set -- "-Dapex.classesFirst=${classes_first%:}" "$@" # for the log of a node
 fi

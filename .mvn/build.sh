@@ -115,16 +115,19 @@ prepare_fast_start() {
   rm -rf "$app/training"
   train "$app/node.aot" "$node_options" node "$app/training"
   rm -rf "$app/training"
+  train "$app/etcd.aot" "$member_options" etcd "$app/training"
+  rm -rf "$app/training"
   : >"$trained"
   clear_line
 }
 
-# train CACHE OPTIONS KIND [DIR]
+# train CACHE OPTIONS KIND [DIR]; the user's variables would configure the training's servers like real ones
 train() {
   cache=$1
   options=$2
   shift 2
-  if within "$training_seconds" "$JAVA_HOME/bin/java" $common_options $options "-XX:AOTCacheOutput=$cache.new" \
+  if within "$training_seconds" env -i PATH="$PATH" LC_ALL="${LC_ALL:-}" LD_LIBRARY_PATH="${LD_LIBRARY_PATH:-}" \
+    "$JAVA_HOME/bin/java" $common_options $options "-XX:AOTCacheOutput=$cache.new" \
     -cp "$(class_path "$app")" io.apexkv.cli.Training "$@" >>"$log" 2>&1 </dev/null &&
     [ -e "$cache.new" ]; then
     mv "$cache.new" "$cache"

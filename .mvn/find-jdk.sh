@@ -1,6 +1,6 @@
 # Finds a JDK 25 or newer, and exports JAVA_HOME; sourced by ./mvnw, ./apex and .mvn/format.sh (POSIX sh). Where nothing
 # is compiled, apexkv_needs=java says so beforehand, and a JRE will do. A release names its own Java in
-# apexkv_own_java, which comes first. Sets apexkv_java_version to the major version.
+# apexkv_own_java, which comes first. Sets apexkv_java_version to the major version, and apexkv_java_release to all of it.
 #
 # The `java` on many machines' PATH is too old. So: JAVA_HOME if it fits, else java on the PATH, else the places
 # where installers put JDKs. No process is started for that: every JDK carries a file named `release`.
@@ -10,8 +10,9 @@ apexkv_java_fits() {
   while IFS= read -r apexkv_line || [ -n "$apexkv_line" ]; do
     case "$apexkv_line" in
     'JAVA_VERSION="'[0-9]*)
-      apexkv_java_version=${apexkv_line#*\"}
-      apexkv_java_version=${apexkv_java_version%%[!0-9]*}
+      apexkv_java_release=${apexkv_line#*\"}
+      apexkv_java_release=${apexkv_java_release%%[!0-9.]*}
+      apexkv_java_version=${apexkv_java_release%%.*}
       [ "$apexkv_java_version" -ge 25 ]
       return
       ;;

@@ -1,6 +1,6 @@
 #!/bin/sh
 # image-root.sh RELEASE DIR: makes the files of the container image; run by the Dockerfile on Debian or Ubuntu.
-# The image has the release, BusyBox for the launcher and the health check, and the C libraries that these need.
+# The image has the release with its ahead-of-time caches, BusyBox for the launcher and the health check, and the C libraries that these need.
 set -eu
 release=$1
 root=$2
@@ -9,6 +9,7 @@ mkdir -p "$root/opt/apexkv" "$root/usr/bin" "$root/etc" "$root/tmp"
 chmod 1777 "$root/tmp"
 ln -s usr/bin "$root/bin"
 tar xzf "$release" -C "$root/opt/apexkv" --strip-components 1
+"$root/opt/apexkv/bin/apex" train || true # it may time out on an emulated processor; nodes then start more slowly
 chmod -R a+rX "$root/opt/apexkv" # an archive may have been unpacked under a strict umask
 
 cp /usr/bin/busybox "$root/usr/bin/"

@@ -69,6 +69,7 @@ class ReleaseArchiveTest {
     Path releasedData = Path.of("../../runtime/cli/src/test/releases").toRealPath();
     Files.createDirectory(directory.resolve("empty"));
     environment.put("HOME", directory.toString());
+    environment.put("XDG_CACHE_HOME", "/nonexistent/cache"); // .ci/release tests the training
     environment.put("PATH", release.resolve("bin") + ":" + System.getenv("PATH"));
     environment.put("RELEASE", release.toString());
     environment.put("RELEASED_DATA", releasedData.toString());

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.log.Logs;
 import io.apexkv.console.command.ExitCodes;
+import io.apexkv.etcd.EtcdTrainingLoad;
 import io.apexkv.http.HttpFront;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpProbe;
@@ -52,8 +53,15 @@ final class Training {
   /** Nodes that share one cold Java are too slow for the usual election timeout. */
   private static final Timing TIMING = new Timing(600_000_000, 30_000_000, GossipTiming.DEFAULT);
 
-  /** It takes 8 s on an ordinary machine. */
-  private static final long LIMIT_MILLIS = 45_000;
+  /**
+   * The work is counted, not timed, so that a training at a low priority gives the same profiles.
+   */
+  private static final int NODE_ROUNDS = 100;
+
+  private static final int ETCD_ROUNDS = 400;
+
+  /** It takes 10 s on an idle machine. */
+  private static final long LIMIT_MILLIS = 80_000;
 
   private Training() {}
 
@@ -61,7 +69,7 @@ final class Training {
    * Trains and ends the process: with 0, or with 1 if that failed (where a node can't reach itself,
    * for example) or took too long. A first build must not wait for it.
    *
-   * @param arguments {@code commands}, or {@code node} and an empty directory
+   * @param arguments {@code commands}, or {@code node} or {@code etcd} and an empty directory
    */
   public static void main(String[] arguments) {
     Thread limit = new Thread(Training::endLate, "limit");
@@ -70,8 +78,12 @@ final class Training {
     try {
       switch (arguments[0]) {
         case "commands" -> COMMANDS.forEach(Training::run);
-        case "node" -> runNode(Path.of(arguments[1]));
-        default -> throw new IllegalArgumentException("expected commands or node");
+        case "node" -> runNodes(Path.of(arguments[1]), true);
+        case "etcd" -> {
+          runNodes(Path.of(arguments[1]), false);
+          runMember(Path.of(arguments[1], "member"));
+        }
+        default -> throw new IllegalArgumentException("expected commands, node or etcd");
       }
     } catch (Exception failed) {
       System.err.println("no fast start: " + failed);
@@ -96,7 +108,7 @@ final class Training {
   }
 
   /** Three nodes, because a node that has only led is slow when it follows. */
-  private static void runNode(Path directory)
+  private static void runNodes(Path directory, boolean hasHttp)
       throws IOException, StartRefused, InterruptedException {
     run(List.of("node", "--print-config", "--id", "1", "--data-dir", directory.toString()));
     ClusterId cluster = ClusterId.parse("7a");
@@ -117,14 +129,35 @@ final class Training {
               .withLimits(Limits.forMemory(MEMORY_BYTES), TIMING, MEMORY_BYTES);
       Node node = Node.open(settings);
       nodes.put(node, Thread.ofPlatform().name("node").start(node::run));
-      serveHttp(new ServedNode(settings, cluster, node.meters(), node.logins(), Logs::recent));
+      if (hasHttp) {
+        serveHttp(new ServedNode(settings, cluster, node.meters(), node.logins(), Logs::recent));
+      }
     }
-    TrainingLoad.run(members.stream().map(Member::address).toList());
+    TrainingLoad.run(
+        members.stream().map(Member::address).toList(), hasHttp ? NODE_ROUNDS : NODE_ROUNDS / 4);
     nodes.keySet().forEach(Node::stop);
     for (Thread thread : nodes.values()) {
       thread.join();
     }
     Logs.end();
+  }
+
+  /** Runs {@code as-etcd} until this process exits. */
+  private static void runMember(Path directory) throws IOException, InterruptedException {
+    List<Integer> ports = Ports.someFree(2).ports();
+    String clients = "http://" + HOST + ":" + ports.getFirst();
+    String peers = "http://" + HOST + ":" + ports.getLast();
+    List<String> command =
+        List.of(
+            "as-etcd",
+            "--data-dir=" + directory,
+            "--listen-client-urls=" + clients,
+            "--advertise-client-urls=" + clients,
+            "--listen-peer-urls=" + peers,
+            "--initial-advertise-peer-urls=" + peers,
+            "--initial-cluster=default=" + peers);
+    Thread.ofPlatform().name("member").start(() -> run(command));
+    EtcdTrainingLoad.run(ports.getFirst(), ETCD_ROUNDS);
   }
 
   /** Answers the one request that {@code up} sends. */

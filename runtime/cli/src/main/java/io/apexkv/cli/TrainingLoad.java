@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The workload of a node's {@link Training} run. The JIT compiles only the branches that it has
@@ -28,7 +27,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class TrainingLoad {
 
-  private static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int KEYS = 20_000;
   private static final int BATCH = 64;
@@ -38,7 +36,7 @@ final class TrainingLoad {
 
   private TrainingLoad() {}
 
-  static void run(List<String> addresses) throws IOException {
+  static void run(List<String> addresses, int rounds) throws IOException {
     TrainingLoad load = new TrainingLoad();
     List<Socket> sockets = new ArrayList<>();
     try (ApexClient client = ApexClient.connect(String.join(",", addresses))) {
@@ -47,8 +45,7 @@ final class TrainingLoad {
         sockets.add(NodeDialer.PLAIN.socket(address, TIMEOUT));
         sockets.add(NodeDialer.PLAIN.socket(address, TIMEOUT));
       }
-      long endNanos = System.nanoTime() + LOAD_NANOS;
-      while (System.nanoTime() - endNanos < 0) {
+      for (int round = 0; round < rounds; round++) {
         load.useLibrary(client);
         for (int i = 0; i < sockets.size(); i += 2) {
           load.sendFrames(sockets.get(i), ClientCommand.PUT);

@@ -76,6 +76,9 @@ record Jdk(Path home, String version, String system, String processor) {
     command.addAll(hasJmods ? List.of("--module-path", jmods.toString()) : List.of());
     command.addAll(List.of("-J-XX:+UseSerialGC", "-J-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("--add-modules", MODULES, "--compress", "zip-6"));
+    if (processor.equals(running.processor)) { // the new runtime itself writes that archive
+      command.add("--generate-cds-archive");
+    }
     command.addAll(List.of("--no-header-files", "--no-man-pages"));
     command.addAll(
         List.of("--exclude-files", "**.debuginfo,**/ct.sym", "--output", output.toString()));
@@ -85,6 +88,10 @@ record Jdk(Path home, String version, String system, String processor) {
           ExitCodes.FAILED,
           "jlink can't make a runtime from '" + home + "': " + jlink.output(),
           "Give another JDK 25 with --jdk.");
+    }
+    // The other archives are for object layouts that ApexKV does not use.
+    for (String unused : List.of("_nocoops", "_coh", "_nocoops_coh")) {
+      Files.deleteIfExists(output.resolve("lib/server/classes" + unused + ".jsa"));
     }
   }
 }

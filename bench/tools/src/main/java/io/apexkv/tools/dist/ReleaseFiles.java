@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /**
  * What is in a release:
@@ -31,11 +32,11 @@ import java.util.stream.Stream;
  *     lib/classes-first.sh   parts of the launchers
  *     lib/environment.sh
  *     lib/find-jdk.sh
- *     lib/release.sh         the commit, and the names of the jars
+ *     lib/release.sh         the commit, and the names and digest of the jars
  *     runtime/               a Java, if there was a JDK for the platform
  * </pre>
  *
- * <p>No ahead-of-time cache: it would fit one build of one JVM only, and is never the same twice.
+ * <p>No ahead-of-time cache, because it is never the same twice. The first server trains one.
  *
  * @param folder the one at the top, {@code apexkv-VERSION}
  * @param sources files by their name in the release, without the folder
@@ -79,13 +80,19 @@ record ReleaseFiles(String folder, Map<String, Path> sources) implements Artifac
 
   /**
    * The text of {@code lib/release.sh}. The launchers load only the jars that it names, so a
-   * release can be unpacked over an older one.
+   * release can be unpacked over an older one. Their digest names the folder of the ahead-of-time
+   * caches, because Java compares only sizes and times.
    */
   static String manifest(Path repository) throws IOException {
-    List<String> names =
-        jars(repository).stream().map(jar -> jar.getFileName().toString()).sorted().toList();
-    return "apexkv_commit='%s'\napexkv_jars=' %s '\n"
-        .formatted(new Installation(repository).commit(), String.join(" ", names));
+    List<Path> jars = jars(repository).stream().sorted().toList();
+    CRC32 digest = new CRC32();
+    for (Path jar : jars) {
+      digest.update(Files.readAllBytes(jar));
+    }
+    List<String> names = jars.stream().map(jar -> jar.getFileName().toString()).toList();
+    return "apexkv_commit='%s'\napexkv_jars=' %s '\napexkv_digest=%08x\n"
+        .formatted(
+            new Installation(repository).commit(), String.join(" ", names), digest.getValue());
   }
 
   /** These and all files below a folder, by their names there. */

@@ -2,6 +2,8 @@ package io.apexkv.cli.etcd;
 
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.cli.log.Logs;
+import io.apexkv.cli.process.AotCache;
+import io.apexkv.cli.process.BackgroundTraining;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.ServersOption;
@@ -154,6 +156,7 @@ public final class EtcdCommand extends ApexCommand {
                 "serves the keyspace '{}' at {}",
                 keyspace,
                 endpoint.url() + endpoint.gatewayUrl().map(", and as JSON at "::concat).orElse(""));
+        BackgroundTraining.startIfNeeded(AotCache.ETCD, Runtime.getRuntime().maxMemory(), null);
         stop.await();
       }
       return ExitCodes.OK;

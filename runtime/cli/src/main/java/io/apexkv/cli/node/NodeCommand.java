@@ -12,6 +12,8 @@ import io.apexkv.cli.config.NodeConfig;
 import io.apexkv.cli.config.NodeOptions;
 import io.apexkv.cli.config.RecordOptions;
 import io.apexkv.cli.log.Logs;
+import io.apexkv.cli.process.AotCache;
+import io.apexkv.cli.process.BackgroundTraining;
 import io.apexkv.cli.process.LastHalt;
 import io.apexkv.cli.process.PidFile;
 import io.apexkv.cli.tls.NodeTlsOptions;
@@ -340,6 +342,8 @@ public final class NodeCommand extends ApexCommand {
     // Else the first collection copies all that the start has made, and stops heartbeats for long.
     System.gc();
 
+    BackgroundTraining.startIfNeeded(
+        endpoint.isEmpty() ? AotCache.NODE : AotCache.ETCD, settings.memoryBytes(), directory());
     mapOptions.applyInBackground(settings);
     SystemdNotifier.notifyWhenReady(
         settings, () -> endpoint.map(EndpointLauncher::isServing).orElse(true));

@@ -113,6 +113,8 @@ public record LocalEtcd(ClusterFiles files) {
     List<String> command = new ArrayList<>(List.of(Subprocess.JAVA));
     command.addAll(
         List.of(System.getProperty(JAVA_OPTIONS, "-XX:+UseSerialGC").strip().split("\\s+")));
+    command.addAll(AotCache.ETCD.javaOptions());
+    command.addAll(BackgroundTraining.javaOptions());
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeStarter.MAIN, NAME));
     return command;
   }

@@ -26,10 +26,7 @@ public final class NodeStarter {
   /** Set by the launcher: the options for the Java of a node. */
   public static final String NODE_OPTIONS = "apex.nodeOptions";
 
-  /** Set by the launcher: where the ahead-of-time cache for a node's Java is, if there is one. */
-  static final String NODE_CACHE = "apex.nodeCache";
-
-  /** Set by tests: the jars of that cache, if this Java runs on other classes. */
+  /** Set by tests: the jars of the ahead-of-time cache, if this Java runs on other classes. */
   private static final String NODE_CLASS_PATH = "apex.nodeClassPath";
 
   private static final String USUAL_NODE_OPTIONS = "-XX:+UseSerialGC -Xms256m -Xmx256m";
@@ -133,7 +130,7 @@ public final class NodeStarter {
   }
 
   /** The program that runs a node, and its options. */
-  static List<String> java() {
+  private static List<String> java() {
     List<String> words = new ArrayList<>();
     words.add(Subprocess.JAVA);
     words.addAll(
@@ -148,6 +145,7 @@ public final class NodeStarter {
     if (!classesFirst.isEmpty()) {
       command.add("-D" + MutantInFront.CLASSES_FIRST + "=" + classesFirst); // for the node's log
     }
+    command.addAll(BackgroundTraining.javaOptions());
     command.addAll(classOptions());
     command.addAll(
         List.of(
@@ -183,13 +181,7 @@ public final class NodeStarter {
 
   /** The options that tell the Java of a node where its classes are. */
   public static List<String> classOptions() {
-    List<String> options = new ArrayList<>();
-    String cache = System.getProperty(NODE_CACHE, "");
-    if (!cache.isEmpty() && Files.exists(Path.of(cache))) {
-      options.add("-XX:AOTCache=" + cache);
-      options.add("-XX:+VerifySharedSpaces"); // a damaged one would crash Java
-      options.add("-Xlog:aot*=off,cds*=off"); // one that does not fit is nobody's concern
-    }
+    List<String> options = new ArrayList<>(AotCache.NODE.javaOptions());
     options.add("-cp");
     options.add(System.getProperty(NODE_CLASS_PATH, System.getProperty("java.class.path")));
     return options;

@@ -169,6 +169,10 @@ class LauncherTest {
     FakeMachine.write(machine.repository.resolve("target/app/node.aot"), "cache");
     assertTrue(machine.apex("status").out().contains(option + "commands.aot"));
     assertTrue(machine.apex("node").out().contains(option + "node.aot"));
+    FakeMachine.write(machine.repository.resolve("target/app/etcd.aot"), "cache");
+    assertTrue(machine.apex("as-etcd").out().contains(option + "etcd.aot"));
+    assertTrue(machine.apex("etcd").out().contains(option + "etcd.aot"));
+    assertTrue(machine.apex("node", "--etcd-port", "1").out().contains(option + "etcd.aot"));
     assertTrue(machine.apex("node").out().contains("word: -XX:+VerifySharedSpaces"));
     assertTrue(machine.apex("node").out().contains("word: -XX:-AOTAdapterCaching"));
     assertTrue(machine.apex("status").out().contains("word: -XX:-AOTAdapterCaching"));
@@ -257,6 +261,35 @@ class LauncherTest {
         List.of("word: node", "word: --id", "word: 1"),
         lines.subList(lines.size() - 3, lines.size()));
     assertEquals(0, machine.builds());
+  }
+
+  @Test
+  void theServersOfAReleaseTrainInTheUsersFolderUnlessTheReleaseHasCaches() throws Exception {
+    machine.installJre("usr/lib/jvm/jre", "25.0.1");
+    Path launcher = machine.unpackRelease("opt/apexkv");
+    Path home = Files.createDirectories(machine.root.resolve("home"));
+    Path own = home.resolve(".cache/apexkv/aot/0-java-25.0.1");
+    Path shared = machine.root.resolve("opt/apexkv/lib/aot-0-java-25.0.1");
+    assertCaches(own, true, machine.start(home, launcher, "as-etcd"));
+    assertCaches(own, false, machine.start(home, launcher, "status"));
+    assertCaches(shared, true, machine.start(home, launcher, "train"));
+    assertCaches(
+        home.resolve("apexkv/aot/0-java-25.0.1"),
+        true,
+        machine.start(Map.of("CACHE_DIRECTORY", home + ":/other"), home, launcher, "node"));
+    for (String unusable : List.of(home + "/no/such", "relative")) {
+      assertCaches(
+          shared, false, machine.start(Map.of("XDG_CACHE_HOME", unusable), home, launcher, "node"));
+    }
+    assertFalse(Files.exists(home.resolve(".cache")), "the home may be the data directory");
+    FakeMachine.write(shared.resolve("etcd.aot"), "cache");
+    assertCaches(shared, false, machine.start(home, launcher, "as-etcd"));
+  }
+
+  private static void assertCaches(Path folder, boolean trains, Run run) {
+    List<String> words = run.out();
+    assertTrue(words.contains("word: -Dapex.nodeCache=" + folder + "/node.aot"), words::toString);
+    assertEquals(trains, words.toString().contains("-Dapex.trainingOptions="), words::toString);
   }
 
   @Test
