@@ -21,7 +21,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
   private @Nullable ByteBuf pending;
   private List<ChannelPromise> promises = new ArrayList<>();
-  private long largeWriteNanos;
+  private long largeWriteNanos = -STALL_NANOS; // the ticker starts at 0
 
   /** Whether the client reads: the codec writes large frames only to a writable connection. */
   static boolean isDraining(Channel connection) {
