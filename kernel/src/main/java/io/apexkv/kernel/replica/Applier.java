@@ -64,6 +64,9 @@ final class Applier implements WriteBackpressure {
   /** The last entry whose key was prefetched. */
   private long touched;
 
+  /** The last entry before the newest batch of {@link #readAppended}. */
+  private long batchAfter;
+
   private long awaitedTicket = Engine.READY;
 
   Applier(
@@ -157,6 +160,9 @@ final class Applier implements WriteBackpressure {
         break;
       }
     }
+    if (ahead.readsDisk()) {
+      readAppended();
+    }
     return usedBytes;
   }
 
@@ -240,6 +246,27 @@ final class Applier implements WriteBackpressure {
     }
     next.set(next.buffer(), next.offset() + EntryCodec.bytes(next.buffer(), next.offset()));
     return true;
+  }
+
+  /**
+   * Starts the disk reads of appended entries, so that they overlap with the log write and with
+   * replication. At most two batches of keys are unapplied. If another leader replaces an entry,
+   * its key is only read later.
+   */
+  private void readAppended() {
+    if (ahead.pollTablesChanged()) { // or each entry would wait for its own reads of the new table
+      touched = applied;
+      batchAfter = applied;
+    }
+    if (applied >= batchAfter) {
+      batchAfter = touched;
+      ahead.touch();
+    }
+    long end = Math.min(group.view().lastIndex(), applied + ahead.keys());
+    while (touched < end && !ahead.isFull() && group.entryInTail(touched + 1, next)) {
+      machine.addKey(ahead, next.buffer(), next.offset());
+      touched++;
+    }
   }
 
   /** Asks for another flush if work is left. */

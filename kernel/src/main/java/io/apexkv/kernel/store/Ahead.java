@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /** Keys that are used next: a few of them wait for memory together. */
 public final class Ahead {
@@ -16,6 +18,7 @@ public final class Ahead {
   private final long[] hashes = new long[KEYS];
   private int count;
   private int addedKeys;
+  private @Nullable Object tables;
 
   public Ahead(Engine engine) {
     this.engine = engine;
@@ -48,7 +51,23 @@ public final class Ahead {
 
   /** How many keys are worth being added at a time. */
   public int keys() {
-    return engine.diskTier() == null ? KEYS : COLD_KEYS;
+    return readsDisk() ? COLD_KEYS : KEYS;
+  }
+
+  /** Whether adding a key may start a disk read. Only then is it worth adding keys early. */
+  public boolean readsDisk() {
+    return engine.diskTier() != null;
+  }
+
+  /**
+   * Whether the tables have changed since the last call. Keys that were added before may now need
+   * other blocks, so they should be added again.
+   */
+  public boolean pollTablesChanged() {
+    DiskTier cold = engine.diskTier();
+    Object before = tables;
+    tables = cold == null ? null : cold.tablesIdentity();
+    return !Objects.equals(before, tables);
   }
 
   /** Whether further disk reads before the next {@link #touch} could evict earlier ones. */

@@ -28,6 +28,9 @@ public interface DiskTier {
   Presence peek(
       long hash, ByteBuffer key, int keyOffset, int keyLength, boolean needsValue, ValueRef value);
 
+  /** Identifies the current tables. It changes whenever a flush or a compaction adds one. */
+  Object tablesIdentity();
+
   int maxValueBytes(ByteBuffer key, int keyOffset, int keyLength);
 
   long pin(ByteBuffer key, int keyOffset, int keyLength, boolean needsValue);

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.DiskUsage;
@@ -214,6 +215,66 @@ final class ColdKeysTest {
     assertEquals(hot, unordered.answer().sequence());
     server.diskHeld = false;
     assertEquals(cold, unordered.answer().sequence());
+  }
+
+  @Test
+  void aWriteReadsItsKeyBeforeItIsCommitted() {
+    start(3, Configs.SMALL, EARLY);
+    write("a", "1");
+    cool();
+    MiniServer leader = cluster.elect(1);
+    cluster.isolate(leader);
+    client.put("a", "2");
+    cluster.run(20);
+    assertCommitsWithoutTableReads(leader);
+  }
+
+  @Test
+  void aWriteReadsItsKeyAgainIfAFlushEvictsItBeforeTheCommit() {
+    start(3, Configs.SMALL, EARLY);
+    cool();
+    write("a", "1");
+    MiniServer leader = cluster.elect(1);
+    long spills = leader.traced("SPILLED");
+    for (int i = 0; i < 2; i++) {
+      write("y" + i, "v".repeat((int) EARLY.memtableBytes() / 2));
+    }
+    cluster.isolate(leader);
+    client.put("a", "2");
+    cluster.await(() -> leader.traced("SPILLED") > spills, "the key leaves memory");
+    client.put("y0", "any input makes the applier run");
+    cluster.run(20);
+    assertCommitsWithoutTableReads(leader);
+  }
+
+  private void assertCommitsWithoutTableReads(MiniServer leader) {
+    assertFalse(client.hasAnswer());
+    leader.tableReadsHeld = true;
+    cluster.healAll();
+    assertEquals("OK", client.text());
+  }
+
+  @Test
+  void uncommittedWritesReadABoundedNumberOfKeys() {
+    start(3, Configs.SMALL, EARLY);
+    for (int i = 1000; i < 1600; i++) {
+      write("k" + i, "v".repeat(4000));
+    }
+    cool();
+    MiniServer leader = cluster.elect(1);
+    cluster.run(1000);
+    long before = leader.tableReadBytes;
+    cluster.isolate(leader);
+    for (int i = 1000; i < 1600; i++) {
+      client.put("k" + i, "2");
+      if (i == 1299) {
+        cluster.run(20);
+        assertTrue(leader.tableReadBytes > before);
+        before = leader.tableReadBytes;
+      }
+    }
+    cluster.run(20);
+    assertEquals(before, leader.tableReadBytes);
   }
 
   @Test

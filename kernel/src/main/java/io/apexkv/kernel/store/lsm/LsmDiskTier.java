@@ -143,6 +143,11 @@ final class LsmDiskTier implements DiskTier, Engine.ReadCallback {
   }
 
   @Override
+  public Object tablesIdentity() {
+    return versions.current().identity;
+  }
+
+  @Override
   public int maxValueBytes(ByteBuffer key, int keyOffset, int keyLength) {
     int bytes = 0;
     for (SortedRun run : versions.current().runs()) {
