@@ -38,6 +38,9 @@ final class SnapshotFetch {
   /** The last snapshot that did not fit on the disk; null if none matters. */
   private @Nullable SnapshotHeader refused;
 
+  /** Whether that snapshot's own file did fit, and a table did not. */
+  private boolean wasTableRefused;
+
   /** Of the last snapshot that was begun. */
   private @Nullable Download download;
 
@@ -91,8 +94,7 @@ final class SnapshotFetch {
     download = new Download(link, origin, writer, nowNanos);
     rows = new Manifest(group, offered.sessionBytes());
     if (files.fits(group, offered.payloadBytes())) {
-      writer.begin(files.next(group), sequence, owner.level());
-      writer.setSessionBytes(offered.sessionBytes());
+      beginWriting(offered);
     } else {
       isMakingFile = true;
       files.make(group, offered.payloadBytes(), this::made);
@@ -123,11 +125,26 @@ final class SnapshotFetch {
   private void made(boolean exists) {
     isMakingFile = false;
     if (exists && header != null) {
-      writer.begin(files.next(header.group()), sequence, owner.level());
-      writer.setSessionBytes(header.sessionBytes());
-    } else {
-      refused = header == null ? refused : header;
+      beginWriting(header);
+    } else if (header != null) {
+      refused = header;
+      wasTableRefused = false;
       drop();
+    }
+  }
+
+  private void beginWriting(SnapshotHeader fetched) {
+    writer.begin(files.next(fetched.group()), sequence, owner.level());
+    writer.setSessionBytes(fetched.sessionBytes());
+    if (!wasTableRefused) {
+      clearRefusal(fetched.group());
+    }
+  }
+
+  /** The refused file fits now, and its download may take long. */
+  private void clearRefusal(long group) {
+    if (refused != null && refused.group() == group) {
+      refused = null;
     }
   }
 
@@ -223,14 +240,11 @@ final class SnapshotFetch {
       tables = new SsTableFetch(link, owner.tables(), source(), fetched, rows.runs());
     }
     switch (tables == null ? SsTableFetch.Progress.WHOLE : tables.flush(nowNanos)) {
-      case FETCHING -> {
-        if (refused != null && refused.group() == fetched.group()) {
-          refused = null; // the tables fit now, and may take long
-        }
-      }
+      case FETCHING -> clearRefusal(fetched.group());
       case FAILED -> abandon(fetched.group());
       case NO_SPACE -> {
         refused = fetched;
+        wasTableRefused = true;
         abandon(fetched.group());
       }
       case WHOLE -> {

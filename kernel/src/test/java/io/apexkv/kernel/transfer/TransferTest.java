@@ -129,7 +129,18 @@ class TransferTest {
   }
 
   @Test
-  void aDiskLacksSpaceUntilTheReplicaNeedsTheSnapshotNoLonger() {
+  void aDiskLacksSpaceUntilTheReplicaNoLongerNeedsTheSnapshot() {
+    source.save(1, LARGE);
+    lagging.device.full = true;
+    source.offer(1, lagging);
+    exchange(9);
+    assertTrue(lagging.transfers.lacksSpace());
+    lagging.hasIndex = LARGE;
+    assertFalse(lagging.transfers.lacksSpace());
+  }
+
+  @Test
+  void aDiskHasSpaceAsSoonAsTheSnapshotsFileFits() {
     SnapshotHeader header = source.save(1, LARGE);
     lagging.device.full = true;
     source.offer(1, lagging);
@@ -137,9 +148,10 @@ class TransferTest {
     assertTrue(lagging.transfers.lacksSpace());
     lagging.device.full = false;
     source.offer(1, lagging);
+    lagging.settle();
+    assertFalse(lagging.transfers.lacksSpace());
     exchange(200);
     assertArrived(header);
-    assertFalse(lagging.transfers.lacksSpace());
   }
 
   @Test
