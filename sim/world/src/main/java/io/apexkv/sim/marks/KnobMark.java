@@ -167,9 +167,11 @@ public record KnobMark(Knob knob) implements Mark {
           QUORUM_GC_ITEMS,
           INFLIGHT_HINTS,
           INFLIGHT_HINT_BYTES,
-          ANTI_ENTROPY_LIST_BYTES,
           ANTI_ENTROPY_FETCH_BYTES ->
           quorum;
+      // The smaller disk lacks hundreds of keys, and each list reads a whole page from SSTables.
+      // With one key in a list, its pulls would miss the deadline for freeing that disk.
+      case ANTI_ENTROPY_LIST_BYTES -> quorum.and(Needs.UNEQUAL_DISKS.and(Needs.TABLES).negate());
     };
   }
 
