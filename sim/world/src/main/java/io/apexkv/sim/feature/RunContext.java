@@ -3,6 +3,7 @@ package io.apexkv.sim.feature;
 import io.apexkv.checker.history.History;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.TransactionJournal;
@@ -283,6 +284,15 @@ public final class RunContext {
    */
   public boolean isMemoryFull() {
     return plan().cluster().hasFewChunks() && world.traced(Trace.MEMORY_FULL) > 0;
+  }
+
+  /** Whether an error is excused, because several groups share a memory that stays full. */
+  public boolean lacksSharedMemory(String error) {
+    return world.exempts(
+        Exemption.FULL_MEMORY_OF_SEVERAL_GROUPS,
+        plan().cluster().groups() > 1
+            && plan().cluster().hasFewChunks()
+            && ErrorCause.LEADER_MEMORY_FULL.matches(ErrorCause.unwrap(error)));
   }
 
   /**

@@ -3,13 +3,10 @@ package io.apexkv.sim.feature.diskspace;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.ForeignFiles;
-import io.apexkv.sim.marks.Exemption;
-import io.apexkv.sim.plan.Cluster;
-import io.apexkv.sim.world.World;
+import io.apexkv.sim.feature.RunContext;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -19,6 +16,7 @@ final class DiskFillClient extends SimClient {
   private static final int CONCURRENCY = 4;
   private static final long PAUSE_NANOS = 50_000_000;
 
+  private final RunContext context;
   private final CoreDriver core;
   private final byte[] value;
   private final @Nullable String keyspace;
@@ -36,8 +34,9 @@ final class DiskFillClient extends SimClient {
    * @param keyspace a quorum keyspace, or null for the default keyspace
    * @param hasLongKeys whether it writes many long keys with small values, not a few large values
    */
-  DiskFillClient(World world, @Nullable String keyspace, boolean hasLongKeys) {
-    super(world);
+  DiskFillClient(RunContext context, @Nullable String keyspace, boolean hasLongKeys) {
+    super(context.world());
+    this.context = context;
     this.keyspace = keyspace;
     this.hasLongKeys = hasLongKeys;
     core = CoreDriver.withoutSessions(world, world.plan().workload().clients());
@@ -86,13 +85,7 @@ final class DiskFillClient extends SimClient {
   }
 
   private boolean lacksSharedMemory(Outcome outcome) {
-    Cluster cluster = world.plan().cluster();
-    return world.exempts(
-        Exemption.FULL_MEMORY_OF_SEVERAL_GROUPS,
-        cluster.groups() > 1
-            && cluster.hasFewChunks()
-            && outcome instanceof Outcome.Failed failed
-            && ErrorCause.LEADER_MEMORY_FULL.matches(ErrorCause.unwrap(failed.message())));
+    return outcome instanceof Outcome.Failed failed && context.lacksSharedMemory(failed.message());
   }
 
   /** The last failure, if a request is still outstanding; else null. */

@@ -120,8 +120,7 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
   }
 
   private void fillAndFree(@Nullable String keyspace, long maxBytes, boolean hasForeignFiles) {
-    DiskFillClient filler =
-        context.add(new DiskFillClient(context.world(), keyspace, hasForeignFiles));
+    DiskFillClient filler = context.add(new DiskFillClient(context, keyspace, hasForeignFiles));
     ForeignFiles foreign = new ForeignFiles(context.world());
     filler.fill(maxBytes);
     context.await(

@@ -3,6 +3,7 @@ package io.apexkv.sim.feature.revisions;
 import io.apexkv.client.history.ChangeBatch;
 import io.apexkv.client.history.ChangeFeed;
 import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.client.history.HistoryStep;
@@ -154,10 +155,17 @@ final class SpaceReclamationCheck {
     }
     empty(calls);
     if (hasSmallDisks || cluster.groups() == 1) { // as for ordinary keys
-      client.run(
-          "a value, though all versions are freed", calls, new HistoryStep.Put(new byte[1], value));
+      requireValue(calls, new HistoryStep.Put(new byte[1], value));
     }
     foreign.delete();
+  }
+
+  private void requireValue(HistoryCalls calls, HistoryStep put) {
+    HistoryFailure failure =
+        client.<StepResult>once(callback -> calls.run(put, callback)).failure();
+    if (failure != null && !context.lacksSharedMemory(failure.message())) {
+      client.run("a value, though all versions are freed", calls, put);
+    }
   }
 
   private boolean hasSmallDisks() {
