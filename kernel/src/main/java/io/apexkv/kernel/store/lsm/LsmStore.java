@@ -477,9 +477,9 @@ public final class LsmStore implements SnapshotListener {
     return flushes.writtenBytes() + compactions.writtenBytes() + compactions.fullCompactions();
   }
 
-  /** The recent size of all memtables. */
+  /** The recent size of all memtables, plus what accepted entries will add to them. */
   public long memoryBytes() {
-    return flushes.memoryBytes();
+    return flushes.memoryBytes() + slabs.acceptedBytes();
   }
 
   /** The {@link #sparseBytes}, less a small table, which {@link #workBytes} covers. */

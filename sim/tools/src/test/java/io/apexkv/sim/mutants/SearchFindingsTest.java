@@ -191,6 +191,11 @@ class SearchFindingsTest {
             "return Math.max(0, bytes - TableSizes.minTableBytes(",
             "files.space().isLow() && bytes > 2 * TableSizes.minTableBytes(config.limits())"),
         new Finding(
+            "deletion-backlog-on-a-full-disk",
+            "kernel.store.lsm.LsmStore",
+            "return flushes.memoryBytes() +",
+            "slabs.acceptedBytes() > workBytes() / 16"),
+        new Finding(
             "fetched-garbage-fills-the-disk",
             "kernel.store.lsm.CompactionScheduler",
             "bytes = bytes * 3 / 4",
