@@ -129,13 +129,18 @@ public final class SimDisk implements DurableImage {
     return capacityBytes > 0;
   }
 
-  /** What further files may take. A file that is cut short or missing has given its room back. */
+  /** What further files may take. */
   public long freeBytes() {
-    long bytes = capacityBytes;
+    return full ? 0 : Math.max(0, capacityBytes - usedBytes());
+  }
+
+  /** The total size that a listing shows, including files that a power loss could still remove. */
+  public long usedBytes() {
+    long bytes = 0;
     for (SimFile file : files.values()) {
-      bytes -= file.damage.isMissing() ? 0 : file.damage.sizeBytes();
+      bytes += file.damage.isMissing() ? 0 : file.damage.sizeBytes();
     }
-    return full ? 0 : Math.max(0, bytes);
+    return bytes;
   }
 
   /** There is room again. */

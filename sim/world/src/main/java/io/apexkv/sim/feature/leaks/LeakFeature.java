@@ -63,7 +63,7 @@ public final class LeakFeature implements Feature {
     Map<String, Long> held = new TreeMap<>();
     kernel.forEachHeldResource(held::put);
     if (!node.wasDamaged()) {
-      long onDisk = node.disk().files().stream().mapToLong(node.disk()::sizeBytes).sum();
+      long onDisk = node.disk().usedBytes();
       held.put("unaccounted disk bytes", onDisk - kernel.diskBytes());
       if (node.disk().hasSize() && kernel.diskUsage().isKnown()) {
         String name = "disk bytes missing from its usage report";
