@@ -230,7 +230,11 @@ public final class VersionSet {
     addFiles(saved, live);
     mayHaveObsoleteFiles |=
         transfers.releaseIf(
-            held -> !held.tables().stream().map(SsTable::file).allMatch(live::contains));
+            held -> {
+              TreeSet<FileId> files = new TreeSet<>();
+              addFiles(held, files);
+              return !live.containsAll(files);
+            });
   }
 
   public TransferRetention transfers() {
