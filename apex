@@ -52,12 +52,13 @@ common_options='-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -XX:+UnlockD
 if [ "$apexkv_java_version" -gt 25 ]; then # it may have dropped some of the tuning options
   common_options="-XX:+IgnoreUnrecognizedVMOptions $common_options"
 fi
-# A node's data lives outside the heap, within a budget of its own (--memory).
+# A node's data lives outside the heap, within a budget of its own (--memory). With a smaller MetaspaceSize, loading
+# classes would cause full collections.
 # The other options save two thirds of the compiler's work, which takes the cores from a new node's clients. It would
 # compile the way of a request again for each caller, with each copy and checksum inlined, and each loop once more.
 # A method that was only warm in training stays in C1 for 250 times as many calls as usual. The Tier2Invoke and Tier3
 # options shorten that for loops over a batch, which are rarely called but do much work.
-server_options='-Xms256m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
+server_options='-Xms256m -XX:MetaspaceSize=128m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
   -XX:FreqInlineSize=100 -XX:-UseProfiledLoopPredicate -XX:Tier2BackedgeNotifyFreqLog=22
   -XX:Tier2InvokeNotifyFreqLog=10 -XX:Tier3MinInvocationThreshold=4
   -XX:Tier4BackEdgeThreshold=2000000 -XX:CompileCommand=quiet

@@ -60,14 +60,14 @@ final class Training {
 
   private static final int ETCD_ROUNDS = 400;
 
-  /** It takes 10 s on an idle machine. */
-  private static final long LIMIT_MILLIS = 80_000;
+  /** It takes half a minute on an idle machine, but far longer at a low priority on a busy one. */
+  private static final long LIMIT_MILLIS = 900_000;
 
   private Training() {}
 
   /**
    * Trains and ends the process: with 0, or with 1 if that failed (where a node can't reach itself,
-   * for example) or took too long. A first build must not wait for it.
+   * for example) or took too long.
    *
    * @param arguments {@code commands}, or {@code node} or {@code etcd} and an empty directory
    */

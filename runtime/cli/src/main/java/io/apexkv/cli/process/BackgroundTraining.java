@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Trains the missing caches of a release in the user's cache folder, while a server runs. An
  * archive can't include them, because no two trainings give the same bytes. A separate process does
- * it at the lowest priority, so a short-lived server still speeds up its successor.
+ * it at a low priority, so a short-lived server still speeds up its successor.
  */
 public final class BackgroundTraining {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTraining.class);
@@ -79,11 +79,12 @@ public final class BackgroundTraining {
               Stream.concat(Stream.of("-XX:TieredStopAtLevel=1"), javaOptions().stream()).toList(),
               BackgroundTraining.class.getName(),
               List.of(cache.name(), folder.toString()));
-      trainer.command().addAll(0, List.of("nice", "-n", "19"));
+      trainer.command().addAll(0, List.of("nice", "-n", "10"));
       Process process =
           trainer
               .directory(folder.toFile())
               .redirectInput(new File("/dev/null"))
+              .redirectErrorStream(true)
               .redirectOutput(Redirect.to(folder.resolve(cache.label() + ".log").toFile()))
               .start();
       LOG.info("process {} trains a cache for faster starts in {}", process.pid(), folder);

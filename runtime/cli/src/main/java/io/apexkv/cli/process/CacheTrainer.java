@@ -48,7 +48,7 @@ final class CacheTrainer implements AutoCloseable {
     command.addAll(options);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
     command.addAll(arguments);
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().keySet().retainAll(INHERITED);
     return builder;
   }
@@ -69,14 +69,15 @@ final class CacheTrainer implements AutoCloseable {
       if (cache == AotCache.COMMANDS) {
         options.add("-XX:TieredStopAtLevel=1");
       }
-      Subprocess training =
-          Subprocess.run(
-              java(options, "io.apexkv.cli.Training", List.of(cache.label(), scratch.toString())));
-      if (!training.succeeded() || !Files.exists(created)) {
-        String last = training.output().lines().reduce("Java made no cache", (_, line) -> line);
+      Path errors = scratch.resolve("errors");
+      ProcessBuilder training =
+          java(options, "io.apexkv.cli.Training", List.of(cache.label(), scratch.toString()));
+      if (!Subprocess.run(training.redirectError(errors.toFile())).succeeded()
+          || !Files.exists(created)) {
+        String reason = Files.readString(errors).lines().findFirst().orElse("Java made no cache");
         throw new UserMistake(
             ExitCodes.FAILED,
-            "the training failed: " + last + ".",
+            "the training failed: " + reason + ".",
             "Nodes work without it, but start more slowly.");
       }
       // Nodes may run as another user.
