@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
@@ -125,7 +126,8 @@ final class Standing {
       promise.give(nowNanos);
     }
     resetElectionTimer(nowNanos);
-    if (replicas.isAlone() && !doubt.isInDoubt() && !draining) { // there is no leader to wait for
+    // The sole voter of a partition or the map has no leader to wait for.
+    if (replicas.isAlone() && group != Config.LOCAL_GROUP && !doubt.isInDoubt() && !draining) {
       electionAtNanos = Math.max(nowNanos, promise.endNanos());
     }
   }
