@@ -98,6 +98,16 @@ class_path() {
   printf '%s' "$path"
 }
 
+# Whether the user owns a cache folder, or could create it, and all that exists of this build's path in it.
+# shellcheck disable=SC3067
+owns_caches() {
+  case $1 in /*) ;; *) return 1 ;; esac
+  if [ -e "$1" ]; then [ -O "$1" ]; else [ -O "${1%/*}" ]; fi || return 1
+  for folder in "$1/apexkv" "$1/apexkv/aot" "$1/apexkv/aot/$build"; do
+    if [ -e "$folder" ] && [ ! -O "$folder" ]; then return 1; fi
+  done
+}
+
 if [ -e "$shell/build.sh" ]; then . "$shell/build.sh"; fi
 
 # What was asked for goes to standard output, progress and complaints to standard error. Each may be a terminal or
@@ -142,13 +152,11 @@ training_options=
 if [ "$shell" = "$app" ]; then
   build=${apexkv_digest:-0}-java-$apexkv_java_release
   caches=$app/aot-$build
-  own=${CACHE_DIRECTORY:-${XDG_CACHE_HOME:-$HOME/.cache}} # systemd sets the first
-  own=${own%%:*}/apexkv/aot
-  existing=$own
-  for _ in aot apexkv .cache; do [ -e "$existing" ] || existing=${existing%/*}; done
-  # shellcheck disable=SC3067
-  if [ "$command" != train ] && [ ! -e "$caches/etcd.aot" ] && [ -z "${own%%/*}" ] && [ -O "$existing" ]; then
-    caches=$own/$build
+  own=${CACHE_DIRECTORY:-} # systemd's list
+  own=${own%%:*}
+  own=${own:-${XDG_CACHE_HOME:-$HOME/.cache}}
+  if [ "$command" != train ] && [ ! -e "$caches/etcd.aot" ] && owns_caches "$own"; then
+    caches=$own/apexkv/aot/$build
     case $command in node | as-etcd | etcd | up | restart) training_options="$common_options $member_options" ;; esac
   fi
 fi
@@ -168,7 +176,7 @@ case $command in
 node | as-etcd)
   cache=$caches/node.aot
   case "$command $* ${APEX_NODE_ETCD_PORT:+--etcd-port}" in
-  as-etcd* | *--etcd-port*) node_options=$member_options cache=$caches/etcd.aot ;;
+  as-etcd* | *--etcd-port*) node_options="$member_options -Dapex.usesEtcdCache=true" cache=$caches/etcd.aot ;;
   esac
   # shellcheck disable=SC2086
   set -- $node_options "$@"

@@ -32,9 +32,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The run that {@code ./apex} records after a build for the JVM's ahead-of-time cache (JEP 483,
- * 514, 515): classes that are loaded here start loaded and linked, and methods that are hot here
- * are compiled soon. It does what commands, or nodes, do when they start.
+ * The run that {@code ./apex} records for the JVM's ahead-of-time cache (JEP 483, 514, 515):
+ * classes that are loaded here start loaded and linked, and methods that are hot here are compiled
+ * soon. It does what commands, or nodes, do when they start.
  */
 final class Training {
 
@@ -156,7 +156,14 @@ final class Training {
             "--listen-peer-urls=" + peers,
             "--initial-advertise-peer-urls=" + peers,
             "--initial-cluster=default=" + peers);
-    Thread.ofPlatform().name("member").start(() -> run(command));
+    Runnable member =
+        () -> {
+          if (Main.run(command.toArray(String[]::new), System.out, System.err, false)
+              != ExitCodes.OK) {
+            Runtime.getRuntime().halt(ExitCodes.FAILED);
+          }
+        };
+    Thread.ofPlatform().name("member").start(member);
     EtcdTrainingLoad.run(ports.getFirst(), ETCD_ROUNDS);
   }
 

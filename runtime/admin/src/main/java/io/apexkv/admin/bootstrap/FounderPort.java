@@ -1,6 +1,7 @@
 package io.apexkv.admin.bootstrap;
 
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.client.core.Address;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Hello;
@@ -62,13 +63,19 @@ final class FounderPort implements AutoCloseable {
   FounderPort(NodeSettings settings, Founder first) throws StartRefused {
     tls = settings.tls();
     listeners = Node.listen(settings);
-    boolean isLoopback =
-        listeners.stream().allMatch(each -> each.socket().getInetAddress().isLoopbackAddress());
-    listensUntilNanos = System.nanoTime() + (isLoopback ? LOOPBACK_LISTEN_NANOS : LISTEN_NANOS);
+    listensUntilNanos =
+        System.nanoTime() + (isLoopback(settings) ? LOOPBACK_LISTEN_NANOS : LISTEN_NANOS);
     told = first;
     for (ServerSocketChannel each : listeners) {
       threads.add(Thread.ofPlatform().daemon().name("founder").start(() -> serve(each)));
     }
+  }
+
+  /** Whether all founders are dialled on loopback. A proxy may forward to a loopback listener. */
+  private static boolean isLoopback(NodeSettings settings) {
+    return settings.members().stream()
+        .map(member -> Address.parse(member.address()).host())
+        .allMatch(host -> host.matches("localhost|127\\.[\\d.]+|\\[?::1]?"));
   }
 
   /** Tells this from now on. It must be durable. */

@@ -1,8 +1,12 @@
 package io.apexkv.cli.config;
 
 import io.apexkv.console.text.Amounts;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks {@code --memory} against the machine's memory. With too high a value, the OOM killer stops
@@ -27,6 +31,18 @@ public record MachineMemory(long bytes) {
             && system.getTotalMemorySize() > 0
         ? new MachineMemory(system.getTotalMemorySize())
         : new MachineMemory(Long.MAX_VALUE);
+  }
+
+  /** The part that no process uses now, as far as Linux reports it. */
+  public long availableBytes() {
+    try (Stream<String> lines = Files.lines(Path.of("/proc/meminfo"))) {
+      return lines
+          .filter(line -> line.startsWith("MemAvailable:"))
+          .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+          .reduce(bytes, Math::min);
+    } catch (IOException otherSystem) {
+      return bytes;
+    }
   }
 
   /** A reduced default for {@code --memory}, if the normal default does not fit. */

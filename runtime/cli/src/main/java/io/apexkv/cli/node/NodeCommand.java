@@ -342,8 +342,7 @@ public final class NodeCommand extends ApexCommand {
     // Else the first collection copies all that the start has made, and stops heartbeats for long.
     System.gc();
 
-    BackgroundTraining.startIfNeeded(
-        endpoint.isEmpty() ? AotCache.NODE : AotCache.ETCD, settings.memoryBytes(), directory());
+    BackgroundTraining.startIfNeeded(AotCache.ofThisNode(), settings.memoryBytes(), directory());
     mapOptions.applyInBackground(settings);
     SystemdNotifier.notifyWhenReady(
         settings, () -> endpoint.map(EndpointLauncher::isServing).orElse(true));

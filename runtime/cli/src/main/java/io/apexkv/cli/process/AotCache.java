@@ -23,6 +23,11 @@ public enum AotCache {
   /** Set by the launcher: the file of {@link #NODE}, which need not exist. */
   static final String NODE_FILE = "apex.nodeCache";
 
+  /** That of this node. The launcher reads no --config file, so it may not know of an endpoint. */
+  public static AotCache ofThisNode() {
+    return Boolean.getBoolean("apex.usesEtcdCache") ? ETCD : NODE;
+  }
+
   /** The folder of all caches; empty if this process uses none. */
   static Optional<Path> folder() {
     return Optional.ofNullable(Path.of(System.getProperty(NODE_FILE, "")).getParent());

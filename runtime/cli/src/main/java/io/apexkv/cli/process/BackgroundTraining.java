@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Trains the missing caches of a release in the user's cache folder, while a server runs. An
  * archive can't include them, because no two trainings give the same bytes. A separate process does
- * it at a low priority, so a short-lived server still speeds up its successor.
+ * it at a low priority, and outlives a server that exits early. Ctrl-C or systemd stops both.
  */
 public final class BackgroundTraining {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTraining.class);
@@ -34,6 +35,9 @@ public final class BackgroundTraining {
 
   /** How many builds keep their caches. */
   private static final int MAX_FOLDERS = 3;
+
+  /** The launcher's name for a build's folder. */
+  private static final Pattern BUILD = Pattern.compile("[0-9a-f]+-java-[0-9.]+");
 
   private BackgroundTraining() {}
 
@@ -69,7 +73,8 @@ public final class BackgroundTraining {
 
   private static void start(AotCache cache, Path folder, long serverBytes, @Nullable Path data) {
     try {
-      String rejection = prepare(folder, MachineMemory.detect().bytes() - serverBytes, data);
+      String rejection =
+          prepare(folder, MachineMemory.detect().availableBytes() - serverBytes, data);
       if (!rejection.isEmpty()) {
         LOG.info("{}; for faster starts, run 'apex train'", rejection);
         return;
@@ -85,7 +90,7 @@ public final class BackgroundTraining {
               .directory(folder.toFile())
               .redirectInput(new File("/dev/null"))
               .redirectErrorStream(true)
-              .redirectOutput(Redirect.to(folder.resolve(cache.label() + ".log").toFile()))
+              .redirectOutput(Redirect.appendTo(folder.resolve(cache.label() + ".log").toFile()))
               .start();
       LOG.info("process {} trains a cache for faster starts in {}", process.pid(), folder);
     } catch (IOException failed) {
@@ -119,6 +124,9 @@ public final class BackgroundTraining {
     yieldToServers();
     Path folder = Path.of(arguments[1]);
     try (CacheTrainer trainer = new CacheTrainer(folder)) {
+      if (!trainer.tryLock()) {
+        return;
+      }
       for (AotCache cache : List.of(AotCache.valueOf(arguments[0]), AotCache.COMMANDS)) {
         if (!wasTried(cache, folder)) {
           try {
@@ -154,7 +162,7 @@ public final class BackgroundTraining {
   static void deleteOldSiblings(Path folder) throws IOException {
     try (Stream<Path> all = Files.list(folder.resolveSibling("."))) {
       Wipe.delete(
-          all.filter(each -> Files.exists(each.resolve("lock")))
+          all.filter(each -> BUILD.matcher(String.valueOf(each.getFileName())).matches())
               .sorted(Comparator.comparing(BackgroundTraining::modified).reversed())
               .skip(MAX_FOLDERS)
               .toList());

@@ -26,18 +26,17 @@ final class CacheTrainer implements AutoCloseable {
   private final Path folder;
   private final FileChannel lock;
 
-  /** Creates the folder, and waits for any other trainer of it. */
+  /** Creates the folder. Take its lock before a training. */
   CacheTrainer(Path folder) throws IOException {
     this.folder = Files.createDirectories(folder);
     lock =
         FileChannel.open(
             folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    try {
-      var _ = lock.lock();
-    } catch (IOException failed) {
-      lock.close();
-      throw failed;
-    }
+  }
+
+  /** Takes the lock until {@link #close}; false if another process trains. */
+  boolean tryLock() throws IOException {
+    return lock.tryLock() != null;
   }
 
   /** A process with this JVM's classes and the training's options, but none of its settings. */

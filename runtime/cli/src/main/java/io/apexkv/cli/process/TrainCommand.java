@@ -45,6 +45,10 @@ public final class TrainCommand extends ApexCommand {
     }
     try (ProgressLine progress = new ProgressLine(Screen.of(spec));
         CacheTrainer trainer = new CacheTrainer(folder)) {
+      if (!trainer.tryLock()) {
+        throw new UserMistake(
+            ExitCodes.FAILED, "another process is training in '" + folder + "'.", "Wait for it.");
+      }
       AotCache[] caches = AotCache.values();
       for (int i = 0; i < caches.length; i++) {
         progress.show("training " + (i + 1) + " of " + caches.length + ": " + caches[i].label());

@@ -282,6 +282,11 @@ class LauncherTest {
           shared, false, machine.start(Map.of("XDG_CACHE_HOME", unusable), home, launcher, "node"));
     }
     assertFalse(Files.exists(home.resolve(".cache")), "the home may be the data directory");
+    if (System.getProperty("user.name").equals("root")) { // only root can give a folder away
+      Files.setAttribute(Files.createDirectories(own), "unix:uid", 1);
+      assertCaches(shared, false, machine.start(home, launcher, "as-etcd"));
+      Files.setAttribute(own, "unix:uid", 0);
+    }
     FakeMachine.write(shared.resolve("etcd.aot"), "cache");
     assertCaches(shared, false, machine.start(home, launcher, "as-etcd"));
   }

@@ -50,14 +50,13 @@ class BackgroundTrainingTest {
   @Test
   void onlyTheNewestBuildsKeepTheirCaches() throws IOException {
     for (int hours = 1; hours <= 4; hours++) {
-      new CacheTrainer(home.resolve("build" + hours)).close();
-      age(home.resolve("build" + hours), hours);
+      age(Files.createDirectory(home.resolve(hours + "-java-25")), hours);
     }
     age(Files.createDirectory(home.resolve("foreign")), 9);
-    BackgroundTraining.deleteOldSiblings(home.resolve("build1"));
+    BackgroundTraining.deleteOldSiblings(home.resolve("1-java-25"));
     try (Stream<Path> left = Files.list(home)) {
       assertEquals(
-          List.of("build1", "build2", "build3", "foreign"),
+          List.of("1-java-25", "2-java-25", "3-java-25", "foreign"),
           left.map(each -> each.getFileName().toString()).sorted().toList());
     }
   }
