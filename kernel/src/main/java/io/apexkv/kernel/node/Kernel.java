@@ -500,6 +500,11 @@ public final class Kernel implements Inputs {
     return storage.diskSpace.writableBytes();
   }
 
+  /** Whether the node reports a full disk, because a snapshot that it needs does not fit. */
+  public boolean lacksFetchSpace() {
+    return raft.transfers.lacksSpace();
+  }
+
   /** The SSTable files referenced by the current states or the newest snapshots. */
   public List<FileId> neededTables() {
     List<FileId> files = new ArrayList<>();

@@ -302,9 +302,14 @@ public final class RunContext {
     long full =
         IntStream.rangeClosed(1, world.size())
             .mapToObj(world::node)
-            .filter(node -> node.disk().hasSize() && node.saysDiskIsFull())
+            .filter(node -> node.disk().hasSize() && reportsFullDisk(node))
             .count();
     return world.exempts(Exemption.FULL_DISKS, 2 * full > world.size());
+  }
+
+  private static boolean reportsFullDisk(SimNode node) {
+    Subject subject = node.subject();
+    return node.saysDiskIsFull() || (subject != null && subject.lacksFetchSpace());
   }
 
   /** Records that clients exceed the session limit for too long to require service. */
@@ -333,7 +338,6 @@ public final class RunContext {
    * Whether any disk is full. Only deletions free a fixed-size disk, whichever client filled it.
    */
   public boolean isSomeDiskFull() {
-    return IntStream.rangeClosed(1, world().size())
-        .anyMatch(id -> world().node(id).saysDiskIsFull());
+    return IntStream.rangeClosed(1, world().size()).anyMatch(id -> reportsFullDisk(world.node(id)));
   }
 }

@@ -267,6 +267,11 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
+  public boolean lacksFetchSpace() {
+    return kernel.lacksFetchSpace();
+  }
+
+  @Override
   public long logBytes() {
     return kernel.logBytes();
   }

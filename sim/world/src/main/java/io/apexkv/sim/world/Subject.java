@@ -135,6 +135,11 @@ public interface Subject {
     return -1;
   }
 
+  /** Whether it reports a full disk, because a snapshot that it needs does not fit. */
+  default boolean lacksFetchSpace() {
+    return false;
+  }
+
   /** Bytes of the log that count against its budget. */
   default long logBytes() {
     return 0;
