@@ -31,6 +31,7 @@ final class SnapshotFetch {
   private final SnapshotWriter writer;
   private final TransferOwner owner;
   private final Pace pace;
+  private final FetchBackoff backoff = new FetchBackoff();
 
   /** The snapshot that is fetched; null if none is. */
   private @Nullable SnapshotHeader header;
@@ -84,7 +85,8 @@ final class SnapshotFetch {
       return;
     }
     drop();
-    sequence = files.admits(offered) ? owner.reserve(group) : 0;
+    boolean mayBegin = files.admits(offered) && backoff.allows(nowNanos, group, offered.index());
+    sequence = mayBegin ? owner.reserve(group) : 0;
     if (sequence == 0) {
       return;
     }
@@ -245,6 +247,7 @@ final class SnapshotFetch {
       case NO_SPACE -> {
         refused = fetched;
         wasTableRefused = true;
+        backoff.failed(nowNanos, fetched.group(), fetched.index());
         abandon(fetched.group());
       }
       case WHOLE -> {
