@@ -54,7 +54,11 @@ public final class BackgroundTraining {
     }
     // Java shares no classes at all after it has rejected a cache.
     boolean isShared = System.getProperty("java.vm.info", "").contains("sharing");
-    if ((isShared && Files.exists(cache.fileIn(folder))) || wasTried(cache, folder)) {
+    boolean exists = Files.exists(cache.fileIn(folder));
+    if (exists && !isShared) {
+      LOG.info("Java ignores {}, which is corrupt or does not fit", cache.fileIn(folder));
+    }
+    if ((exists && isShared) || wasTried(cache, folder)) {
       return;
     }
     Thread.ofPlatform()
@@ -92,7 +96,10 @@ public final class BackgroundTraining {
               .redirectErrorStream(true)
               .redirectOutput(Redirect.appendTo(folder.resolve(cache.label() + ".log").toFile()))
               .start();
-      LOG.info("process {} trains a cache for faster starts in {}", process.pid(), folder);
+      LOG.info(
+          "process {} trains a cache for faster starts in {}, unless another does",
+          process.pid(),
+          folder);
     } catch (IOException failed) {
       LOG.info("can't train a cache: {}; for faster starts, run 'apex train'", failed.toString());
     }
