@@ -126,8 +126,10 @@ final class Standing {
       promise.give(nowNanos);
     }
     resetElectionTimer(nowNanos);
-    // The sole voter of a partition or the map has no leader to wait for.
-    if (replicas.isAlone() && group != Config.LOCAL_GROUP && !doubt.isInDoubt() && !draining) {
+    // The sole voter of a partition or the map has no leader to wait for. But the first election
+    // of a partition waits, so that a new cluster has its level before it takes a key.
+    boolean isSoleVoter = replicas.isAlone() && group != Config.LOCAL_GROUP;
+    if (isSoleVoter && hardState.term() > 0 && !doubt.isInDoubt() && !draining) {
       electionAtNanos = Math.max(nowNanos, promise.endNanos());
     }
   }

@@ -103,7 +103,7 @@ final class LeasesTest extends OneGroupFixture {
     cluster.await(() -> leader.traced("SNAPSHOT_WRITTEN") == 1, "the snapshot is written");
     cluster.restart(leader);
     use(cluster);
-    assertEquals(1, leader.traced("SNAPSHOT_LOADED"));
+    cluster.await(() -> leader.traced("SNAPSHOT_LOADED") == 1, "the snapshot is loaded");
     cluster.run(4000);
     assertEquals("THEN", run("PRESENT k0; PRESENT k59"));
     run("REVOKE l");
