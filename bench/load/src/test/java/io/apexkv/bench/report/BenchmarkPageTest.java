@@ -97,14 +97,16 @@ class BenchmarkPageTest {
 
   @Test
   @Tag("check")
-  void everyCommandOfTheManualIsValidAndTheReadmeHasOneOfThem() throws IOException {
+  void everyCommandOfTheManualIsValidAndTheReadmeHasThreeOfThem() throws IOException {
     List<String> commands =
         new BenchmarkPage(Path.of("../../docs/reference/benchmarks.md")).commands();
     for (String command : commands) {
       new CommandLine(new BenchCommand())
           .parseArgs((command.substring("bench ".length()) + " --json").split(" ", -1));
     }
-    assertEquals(commands.subList(0, 1), new BenchmarkPage(Path.of("../../README.md")).commands());
+    List<String> headlines = new BenchmarkPage(Path.of("../../README.md")).commands();
+    assertEquals(3, headlines.stream().filter(commands::contains).count());
+    assertEquals(List.of(commands.getFirst()), headlines.subList(2, headlines.size()));
   }
 
   @Test
