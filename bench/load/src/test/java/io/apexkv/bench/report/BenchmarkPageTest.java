@@ -97,7 +97,7 @@ class BenchmarkPageTest {
 
   @Test
   @Tag("check")
-  void everyCommandOfTheManualIsValidAndTheReadmeHasThreeOfThem() throws IOException {
+  void everyCommandOfTheManualIsValidAndTheReadmeHasTwoOfThem() throws IOException {
     List<String> commands =
         new BenchmarkPage(Path.of("../../docs/reference/benchmarks.md")).commands();
     for (String command : commands) {
@@ -105,8 +105,8 @@ class BenchmarkPageTest {
           .parseArgs((command.substring("bench ".length()) + " --json").split(" ", -1));
     }
     List<String> headlines = new BenchmarkPage(Path.of("../../README.md")).commands();
-    assertEquals(3, headlines.stream().filter(commands::contains).count());
-    assertEquals(List.of(commands.getFirst()), headlines.subList(2, headlines.size()));
+    assertEquals(2, headlines.size());
+    assertEquals(headlines, headlines.stream().filter(commands::contains).toList());
   }
 
   @Test
