@@ -23,7 +23,7 @@ public enum AotCache {
   /** Set by the launcher: the file of {@link #NODE}, which need not exist. */
   static final String NODE_FILE = "apex.nodeCache";
 
-  /** That of this node. The launcher reads no --config file, so it may not know of an endpoint. */
+  /** The cache that the launcher chose for this node. It sees no endpoint in a --config file. */
   public static AotCache ofThisNode() {
     return Boolean.getBoolean("apex.usesEtcdCache") ? ETCD : NODE;
   }
