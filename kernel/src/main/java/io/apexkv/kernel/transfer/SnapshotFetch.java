@@ -31,16 +31,10 @@ final class SnapshotFetch {
   private final SnapshotWriter writer;
   private final TransferOwner owner;
   private final Pace pace;
-  private final FetchBackoff backoff = new FetchBackoff();
+  private final FetchRefusals refusals = new FetchRefusals();
 
   /** The snapshot that is fetched; null if none is. */
   private @Nullable SnapshotHeader header;
-
-  /** The last snapshot that did not fit on the disk; null if none matters. */
-  private @Nullable SnapshotHeader refused;
-
-  /** Whether that snapshot's own file did fit, and a table did not. */
-  private boolean wasTableRefused;
 
   /** Of the last snapshot that was begun. */
   private @Nullable Download download;
@@ -85,7 +79,7 @@ final class SnapshotFetch {
       return;
     }
     drop();
-    boolean mayBegin = files.admits(offered) && backoff.allows(nowNanos, group, offered.index());
+    boolean mayBegin = files.admits(offered) && refusals.allows(nowNanos, group, offered.index());
     sequence = mayBegin ? owner.reserve(group) : 0;
     if (sequence == 0) {
       return;
@@ -129,8 +123,7 @@ final class SnapshotFetch {
     if (exists && header != null) {
       beginWriting(header);
     } else if (header != null) {
-      refused = header;
-      wasTableRefused = false;
+      refusals.refuseFile(nameOf(header));
       drop();
     }
   }
@@ -138,24 +131,16 @@ final class SnapshotFetch {
   private void beginWriting(SnapshotHeader fetched) {
     writer.begin(files.next(fetched.group()), sequence, owner.level());
     writer.setSessionBytes(fetched.sessionBytes());
-    if (!wasTableRefused) {
-      clearRefusal(fetched.group());
-    }
+    refusals.fileFits(fetched.group());
   }
 
-  /** The refused file fits now, and its download may take long. */
-  private void clearRefusal(long group) {
-    if (refused != null && refused.group() == group) {
-      refused = null;
-    }
+  private static FetchRefusals.Snapshot nameOf(SnapshotHeader header) {
+    return new FetchRefusals.Snapshot(header.group(), header.index(), header.term());
   }
 
   /** Whether a replica still needs a snapshot that the disk had no space for. */
   boolean lacksSpace() {
-    if (refused != null && !owner.lacks(refused.group(), refused.index(), refused.term())) {
-      refused = null;
-    }
-    return refused != null;
+    return refusals.isNeededBy(owner);
   }
 
   /** Leaders offer their snapshots again as long as they are needed. */
@@ -242,12 +227,10 @@ final class SnapshotFetch {
       tables = new SsTableFetch(link, owner.tables(), source(), fetched, rows.runs());
     }
     switch (tables == null ? SsTableFetch.Progress.WHOLE : tables.flush(nowNanos)) {
-      case FETCHING -> clearRefusal(fetched.group());
+      case FETCHING -> refusals.tablesFit(fetched.group());
       case FAILED -> abandon(fetched.group());
       case NO_SPACE -> {
-        refused = fetched;
-        wasTableRefused = true;
-        backoff.failed(nowNanos, fetched.group(), fetched.index());
+        refusals.refuseTable(nowNanos, nameOf(fetched));
         abandon(fetched.group());
       }
       case WHOLE -> {
