@@ -97,6 +97,9 @@ public final class Membership {
       keeper.raiseLevel(level);
     }
     if (maps.version() != version) {
+      if (maps.map().level() > map.level() && maps.map().servers().size() == 1) {
+        groups.hurry(nowNanos); // a sole server's first elections have waited only for the level
+      }
       changed();
       tickAtNanos = nowNanos;
     }

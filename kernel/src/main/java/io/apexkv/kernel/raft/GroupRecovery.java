@@ -109,7 +109,7 @@ public final class GroupRecovery {
     log.doubtBeginning();
   }
 
-  /** The group has just begun: the voter that its first election prefers does not wait. */
+  /** The voter that the first election prefers does not wait any longer. */
   public void hurry(long nowNanos) {
     standing.hurry(nowNanos);
   }

@@ -229,6 +229,15 @@ public final class Groups implements PeerReceiver {
     setTimers(nowNanos);
   }
 
+  /** Each group whose first election prefers this node campaigns now. */
+  public void hurry(long nowNanos) {
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      groups.at(place).recovery().hurry(nowNanos);
+      active.add(place);
+    }
+  }
+
   // Inputs.
 
   /** Time passed; due timers fire. */

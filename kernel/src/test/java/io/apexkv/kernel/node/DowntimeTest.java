@@ -58,8 +58,19 @@ final class DowntimeTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void aNewClusterHasItsLevelBeforeItTakesAKey(int size) {
-    cluster = new DowntimeCluster(size);
-    assertEquals(0, cluster.mini.server(1).kernel.view(1).term());
+    MiniCluster mini = new MiniCluster(size, 1);
+    for (MiniServer server : mini.servers) {
+      server.level = 2;
+      mini.restart(server);
+    }
+    mini.await(() -> mini.server(1).kernel.view(1).term() > 0, "an election");
+    assertEquals(2, mini.server(1).kernel.map().level());
+  }
+
+  @Test
+  void aSoleServerLeadsAsSoonAsItHasItsLevel() {
+    cluster = new DowntimeCluster(1);
+    assertTrue(cluster.mini.server(1).kernel.groups().group(1).isLeader());
   }
 
   @Test
