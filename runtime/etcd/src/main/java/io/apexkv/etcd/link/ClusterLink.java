@@ -49,6 +49,10 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
 
   public static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  /** An idle leader is polled once in this many intervals. After a second, it counts as silent. */
+  private static final int IDLE_LEADER_PERIOD = 3;
+
   private static final int MAX_REQUESTS = 65_536;
   private static final long MAX_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
@@ -56,6 +60,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private final String name;
   private final LeaderTimeouts timeouts;
   private final LeaderPoller poll;
+  private final IdleThrottle leaderPolls;
   private final IdleThrottle keyspacePolls;
   private final Thread pollThread =
       Thread.ofPlatform().daemon().name("etcd-link").unstarted(this::pollLoop);
@@ -79,6 +84,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private ClusterLink(
       List<String> seeds, String name, LeaderTimeouts timeouts, LongSupplier activity) {
     this.timeouts = timeouts;
+    leaderPolls = new IdleThrottle(activity, IDLE_LEADER_PERIOD);
     keyspacePolls = new IdleThrottle(activity);
     this.seeds = List.copyOf(seeds);
     this.name = name;
@@ -358,10 +364,13 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     OutageLogger errorLog = new OutageLogger();
     while (!Thread.currentThread().isInterrupted()) {
       try {
-        int found = foundKeyspace;
-        leaderStatus = poll.ask();
-        keyspace = found == 0 ? keyspace : found;
-        errorLog.clear();
+        // The activity of this process's node says nothing about another one.
+        if (leaderPolls.isDue() || !lastResponder().equals(seeds.getFirst())) {
+          int found = foundKeyspace;
+          leaderStatus = poll.ask();
+          keyspace = found == 0 ? keyspace : found;
+          errorLog.clear();
+        }
         refreshKeyspaceId();
       } catch (IOException | UserMistake failed) {
         errorLog.note(String.valueOf(failed.getMessage()));

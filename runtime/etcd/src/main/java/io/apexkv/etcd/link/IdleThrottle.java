@@ -7,10 +7,12 @@ import java.util.function.LongSupplier;
  */
 public final class IdleThrottle {
   /** A follower writes an entry before it is committed, so polls continue for these turns. */
-  static final int ACTIVE_TURNS = 5;
+  private static final int ACTIVE_TURNS = 5;
 
-  /** An idle node is still polled in one of these turns, in case its state changes silently. */
-  static final int IDLE_TURNS = 10;
+  private static final int USUAL_PERIOD = 10;
+
+  /** An idle node is still polled once in this many turns, in case its state changes silently. */
+  private final int period;
 
   private final LongSupplier activity;
   private long lastActivity;
@@ -20,7 +22,12 @@ public final class IdleThrottle {
    * @param activity changes whenever the polled state may have changed
    */
   public IdleThrottle(LongSupplier activity) {
+    this(activity, USUAL_PERIOD);
+  }
+
+  IdleThrottle(LongSupplier activity, int period) {
     this.activity = activity;
+    this.period = period;
   }
 
   /** Counts a turn, and returns whether to poll in it. */
@@ -28,6 +35,6 @@ public final class IdleThrottle {
     long current = activity.getAsLong();
     idleTurns = current == lastActivity ? idleTurns + 1 : 0;
     lastActivity = current;
-    return idleTurns <= ACTIVE_TURNS || idleTurns % IDLE_TURNS == 0;
+    return idleTurns <= ACTIVE_TURNS || idleTurns % period == 0;
   }
 }

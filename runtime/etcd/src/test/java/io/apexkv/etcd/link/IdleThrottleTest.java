@@ -6,13 +6,19 @@ import org.junit.jupiter.api.Test;
 
 class IdleThrottleTest {
   private long activity;
-  private final IdleThrottle throttle = new IdleThrottle(() -> activity);
+  private IdleThrottle throttle = new IdleThrottle(() -> activity);
 
   @Test
   void anIdleNodeIsPolledRarelyAndAtOnceAfterAnyActivity() {
     assertEquals("xxxxx....x.........x...", turns(23));
     activity++;
     assertEquals("xxxxxx....x", turns(11));
+  }
+
+  @Test
+  void aShorterPeriodBoundsThePause() {
+    throttle = new IdleThrottle(() -> activity, 3);
+    assertEquals("xxxxxx..x..x", turns(12));
   }
 
   private String turns(int count) {

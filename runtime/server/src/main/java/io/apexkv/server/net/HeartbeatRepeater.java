@@ -49,6 +49,7 @@ final class HeartbeatRepeater {
   HeartbeatChannel add(SocketChannel channel, @Nullable TlsStream tls) {
     HeartbeatChannel peer = new HeartbeatChannel(channel, tls, heartbeatNanos);
     peers.add(peer);
+    LockSupport.unpark(thread);
     return peer;
   }
 
@@ -69,7 +70,8 @@ final class HeartbeatRepeater {
 
   private void run() {
     while (!isStopped) {
-      LockSupport.parkNanos(Math.max(heartbeatNanos / 2, MIN_PAUSE_NANOS));
+      LockSupport.parkNanos(
+          peers.isEmpty() ? Long.MAX_VALUE : Math.max(heartbeatNanos / 2, MIN_PAUSE_NANOS));
       long nowNanos = clock.getAsLong();
       long batchNanos = flushedNanos;
       // Only this thread removes peers, so an index stays valid.
