@@ -11,6 +11,7 @@ import io.apexkv.bench.load.Target;
 import io.apexkv.bench.rivals.ConditionalWrites;
 import io.apexkv.bench.rivals.KubeApiServer;
 import io.apexkv.bench.rivals.Rival;
+import io.apexkv.bench.rivals.SoleMember;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.util.stream.DoubleStream;
  *
  * @param turnNanos the duration of one load or watch measurement
  * @param go null for the built-in clients
+ * @param floor a process that stores nothing, for the Go client; null without that
  */
 public record EtcdComparison(
     Rival ours,
@@ -36,6 +38,7 @@ public record EtcdComparison(
     int rounds,
     long turnNanos,
     @Nullable GoClient go,
+    @Nullable SoleMember floor,
     Consumer<String> progress) {
 
   private static final String ETCD = "etcd";
@@ -97,15 +100,32 @@ public record EtcdComparison(
   private List<Figure> goRates(String name, String workload) throws IOException {
     progress.accept(name);
     GoTurns turns = goTurns(workload, LOAD_KEYS, 0, 2 * WARM_UP_TURNS);
+    Figure membersCpu =
+        turns
+            .medians(GoClient.Turn::serverMicros)
+            .atMost(Figure.NO_TARGET, name + ", members' CPU", ETCD, "us");
     return List.of(
         turns.medians(GoClient.Turn::perSecond).atLeast(TARGET_SPEEDUP, name, ETCD, "/s"),
         turns.medians(GoClient.Turn::p99Millis).atMost(1, name + ", p99", ETCD, "ms"),
-        turns
-            .medians(GoClient.Turn::serverMicros)
-            .atMost(Figure.NO_TARGET, name + ", members' CPU", ETCD, "us"),
+        membersCpu,
+        membersCpu.floor(floorMicros(workload)),
         turns
             .medians(GoClient.Turn::clientMicros)
             .atMost(Figure.NO_TARGET, name + ", client's CPU", ETCD, "us"));
+  }
+
+  /** The floor's median CPU time per call, after a warm-up. */
+  private double floorMicros(String workload) throws IOException {
+    GoClient client = Objects.requireNonNull(go);
+    SoleMember server = Objects.requireNonNull(floor);
+    List<Long> pids = List.of(server.pid());
+    client.run(server.port(), pids, workload, LOAD_KEYS, 0, 2 * turnNanos);
+    double[] micros = new double[rounds];
+    for (int round = 0; round < rounds; round++) {
+      micros[round] =
+          client.run(server.port(), pids, workload, LOAD_KEYS, 0, turnNanos).serverMicros();
+    }
+    return Figure.Pair.median(micros);
   }
 
   public List<Figure> puts() throws IOException {

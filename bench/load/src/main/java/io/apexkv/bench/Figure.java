@@ -25,6 +25,8 @@ public record Figure(
 
   public static final double NO_TARGET = 0;
 
+  private static final String CPU = ", busiest CPU";
+
   /** Measures something once. */
   @FunctionalInterface
   public interface Sampler {
@@ -63,6 +65,11 @@ public record Figure(
     return new Figure(otherName, value, against, other, unit, target, isLowerBetter);
   }
 
+  /** What a server that does no work achieves, against the same baseline. */
+  public Figure floor(double value) {
+    return new Figure("floor: " + name, value, against, other, unit, NO_TARGET, isLowerBetter);
+  }
+
   public double ratio() {
     return ours / other;
   }
@@ -75,10 +82,11 @@ public record Figure(
     return String.format(Locale.ROOT, value < 1 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
   }
 
-  /** ApexKV's throughput and p99 for each load, compared with each other system. */
+  /** ApexKV's throughput, p99 and CPU time for each load, compared with each other system. */
   public static List<Figure> ofComparison(List<BenchResult> results) {
     List<Figure> rates = new ArrayList<>();
     List<Figure> latencies = new ArrayList<>();
+    List<Figure> cpuTimes = new ArrayList<>();
     Measurement ours = null;
     for (BenchResult result : results) {
       Measurement other = result.measured();
@@ -91,9 +99,14 @@ public record Figure(
         latencies.add(
             new Pair(ours.p99Millis(), other.p99Millis())
                 .atMost(NO_TARGET, other.name() + ", p99", result.system(), "ms"));
+        Pair busiest = new Pair(ours.busiestServerMicros(), other.busiestServerMicros());
+        if (busiest.ours > 0 && busiest.other > 0) {
+          cpuTimes.add(busiest.atMost(NO_TARGET, other.name() + CPU, result.system(), "us"));
+        }
       }
     }
     rates.addAll(latencies);
+    rates.addAll(cpuTimes);
     return rates;
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.etcd.GoClient;
 import io.apexkv.bench.load.CpuMeter;
+import io.apexkv.bench.rivals.EtcdFloor;
 import io.apexkv.bench.rivals.SoleMember;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -31,49 +33,82 @@ public record StartupComparison(
 
   private record Start(double firstSeconds, double restartSeconds, double putsPerSecond) {}
 
-  private record Costs(double lightPercent, double idlePercent, double residentMib) {}
+  /** Shares of a core, in percent. */
+  private record Cpu(double all, double withoutJit) {}
+
+  private record Costs(Cpu light, Cpu idle, double residentMib) {}
+
+  /** The samples of ApexKV, etcd and the floor. */
+  private record Samples<T>(List<T> ours, List<T> etcd, List<T> floor) {
+    Samples() {
+      this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    }
+
+    List<Figure> atMost(double target, String name, String unit, ToDoubleFunction<T> field) {
+      return withFloor(medians(field).atMost(target, name, ETCD, unit), field);
+    }
+
+    List<Figure> atLeast(double target, String name, String unit, ToDoubleFunction<T> field) {
+      return withFloor(medians(field).atLeast(target, name, ETCD, unit), field);
+    }
+
+    private Figure.Pair medians(ToDoubleFunction<T> field) {
+      return new Figure.Pair(median(ours, field), median(etcd, field));
+    }
+
+    private List<Figure> withFloor(Figure figure, ToDoubleFunction<T> field) {
+      return List.of(figure, figure.floor(median(floor, field)));
+    }
+
+    private double median(List<T> samples, ToDoubleFunction<T> field) {
+      return Figure.Pair.median(samples.stream().mapToDouble(field).toArray());
+    }
+  }
 
   public List<Figure> measure() throws IOException, InterruptedException {
-    progress.accept("starting single members");
-    List<Start> ours = new ArrayList<>();
-    List<Start> etcd = new ArrayList<>();
-    for (int i = 0; i < rounds * STARTS_PER_ROUND; i++) {
-      ours.add(startOf(SoleMember.ofApex(dataDir)));
-      etcd.add(startOf(SoleMember.ofEtcd(dataDir)));
-    }
-    progress.accept("a light load, and none");
-    List<Costs> ourCosts = new ArrayList<>();
-    List<Costs> etcdCosts = new ArrayList<>();
-    for (int i = 0; i < rounds; i++) {
-      ourCosts.add(costsOf(SoleMember.ofApex(dataDir)));
-      etcdCosts.add(costsOf(SoleMember.ofEtcd(dataDir)));
+    Samples<Start> starts = new Samples<>();
+    Samples<Costs> costs = new Samples<>();
+    progress.accept("training the floor");
+    try (EtcdFloor floor = new EtcdFloor(dataDir, go)) {
+      progress.accept("starting single members");
+      for (int i = 0; i < rounds * STARTS_PER_ROUND; i++) {
+        starts.ours.add(startOf(SoleMember.ofApex(dataDir)));
+        starts.etcd.add(startOf(SoleMember.ofEtcd(dataDir)));
+        starts.floor.add(startOf(floor.start()));
+      }
+      progress.accept("a light load, and none");
+      for (int i = 0; i < rounds; i++) {
+        costs.ours.add(costsOf(SoleMember.ofApex(dataDir)));
+        costs.etcd.add(costsOf(SoleMember.ofEtcd(dataDir)));
+        costs.floor.add(costsOf(floor.start()));
+      }
     }
     List<Figure> figures = new ArrayList<>();
-    figures.add(medians(ours, etcd, Start::firstSeconds).atMost(3, "first start", ETCD, "s"));
-    figures.add(
-        medians(ours, etcd, Start::restartSeconds).atMost(3, "start after kill -9", ETCD, "s"));
+    figures.addAll(starts.atMost(3, "first start", "s", Start::firstSeconds));
+    figures.addAll(starts.atMost(3, "start after kill -9", "s", Start::restartSeconds));
     if (go != null) {
-      figures.add(
-          medians(ours, etcd, Start::putsPerSecond).atLeast(1, "put, first 2 s", ETCD, "/s"));
+      figures.addAll(starts.atLeast(1, "put, first 2 s", "/s", Start::putsPerSecond));
     }
-    figures.add(
-        medians(ourCosts, etcdCosts, Costs::lightPercent).atMost(2, "CPU at 50 puts/s", ETCD, "%"));
-    figures.add(medians(ourCosts, etcdCosts, Costs::idlePercent).atMost(2, "idle CPU", ETCD, "%"));
-    figures.add(medians(ourCosts, etcdCosts, Costs::residentMib).atMost(3, "RSS", ETCD, "MiB"));
+    figures.addAll(cpuFigures(costs, "CPU at 50 puts/s", Costs::light));
+    figures.addAll(cpuFigures(costs, "idle CPU", Costs::idle));
+    figures.addAll(costs.atMost(3, "RSS", "MiB", Costs::residentMib));
     return figures;
   }
 
-  private static <T> Figure.Pair medians(List<T> ours, List<T> etcd, ToDoubleFunction<T> field) {
-    return new Figure.Pair(
-        Figure.Pair.median(ours.stream().mapToDouble(field).toArray()),
-        Figure.Pair.median(etcd.stream().mapToDouble(field).toArray()));
+  private static List<Figure> cpuFigures(
+      Samples<Costs> costs, String name, Function<Costs, Cpu> cpu) {
+    List<Figure> figures =
+        new ArrayList<>(costs.atMost(2, name, "%", each -> cpu.apply(each).all()));
+    Figure.Pair withoutJit = costs.medians(each -> cpu.apply(each).withoutJit());
+    figures.add(1, withoutJit.atMost(Figure.NO_TARGET, name + " less JIT", ETCD, "%"));
+    return figures;
   }
 
   private Start startOf(SoleMember member) throws IOException {
     try (member) {
       double firstSeconds = member.startSeconds();
       member.restart();
-      double puts = go == null ? 0 : go.firstPuts(member.port(), FIRST_SECONDS).perSecond();
+      double puts = go == null ? 0 : member.firstPuts(go, FIRST_SECONDS);
       return new Start(firstSeconds, member.startSeconds(), puts);
     }
   }
@@ -81,23 +116,26 @@ public record StartupComparison(
   private Costs costsOf(SoleMember member) throws IOException, InterruptedException {
     try (member) {
       member.restart();
-      double light = percentOf(member, period.toSeconds() * LIGHT_PUTS_PER_SECOND);
+      Cpu light = cpuOf(member, period.toSeconds() * LIGHT_PUTS_PER_SECOND);
       Thread.sleep(period.dividedBy(2));
-      double idle = percentOf(member, 0);
+      Cpu idle = cpuOf(member, 0);
       return new Costs(light, idle, EtcdComparison.residentMib(member.pid()));
     }
   }
 
   /** The member's share of a core in one period, with evenly spaced puts. */
-  private double percentOf(SoleMember member, long puts) throws IOException, InterruptedException {
+  private Cpu cpuOf(SoleMember member, long puts) throws IOException, InterruptedException {
     long cpuNanos = CpuMeter.nanosOf(member.pid());
+    long jitNanos = CpuMeter.compilerNanosOf(member.pid());
     long beganNanos = System.nanoTime();
     for (long i = 0; i < puts; i++) {
       sleepUntil(beganNanos + period.toNanos() * i / puts);
       member.put();
     }
     sleepUntil(beganNanos + period.toNanos());
-    return 100.0 * (CpuMeter.nanosOf(member.pid()) - cpuNanos) / (System.nanoTime() - beganNanos);
+    double percentPerNano = 100.0 / (System.nanoTime() - beganNanos);
+    double all = percentPerNano * (CpuMeter.nanosOf(member.pid()) - cpuNanos);
+    return new Cpu(all, all - percentPerNano * (CpuMeter.compilerNanosOf(member.pid()) - jitNanos));
   }
 
   private static void sleepUntil(long nanoTime) throws InterruptedException {

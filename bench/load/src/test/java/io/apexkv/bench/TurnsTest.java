@@ -8,6 +8,7 @@ import io.apexkv.bench.load.Measurement;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,24 @@ class TurnsTest {
         List.of("put-1", "get-1", "put-1, p99", "get-1, p99"),
         figures.stream().map(Figure::name).toList());
     assertEquals(0.5, figures.getFirst().ratio());
+  }
+
+  @Test
+  void theBusiestServersAreComparedWithoutTheClient() {
+    List<Figure> figures =
+        Figure.ofComparison(List.of(withCpu("apexkv", 2, 6, 3, 50), withCpu("other", 4, 70)));
+
+    assertEquals("put-1, busiest CPU", figures.getLast().name());
+    assertEquals(1.5, figures.getLast().ratio());
+  }
+
+  private BenchResult withCpu(String system, double... micros) {
+    List<Measurement.Cpu> cpu =
+        Arrays.stream(micros).mapToObj(each -> new Measurement.Cpu("process", each, 0)).toList();
+    Load load = loads.get("put-1");
+    return BenchResult.of(
+        system,
+        new Measurement("put-1", load, 1, 1, 1, 0, null, new Histogram(3), new int[0], cpu));
   }
 
   @Test

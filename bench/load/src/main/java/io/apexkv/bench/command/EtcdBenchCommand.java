@@ -6,8 +6,10 @@ import io.apexkv.bench.HistoryBenchmark;
 import io.apexkv.bench.StartupComparison;
 import io.apexkv.bench.etcd.ConfigMaps;
 import io.apexkv.bench.etcd.GoClient;
+import io.apexkv.bench.rivals.EtcdFloor;
 import io.apexkv.bench.rivals.KubeApiServer;
 import io.apexkv.bench.rivals.Rival;
+import io.apexkv.bench.rivals.SoleMember;
 import io.apexkv.console.command.ByteSize;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
@@ -209,9 +211,12 @@ final class EtcdBenchCommand extends FigureCommand {
       throws IOException {
     ConfigMaps.keepConnections();
     try (Rival ours = Rival.apexAsEtcd(dataDir, memoryBytes);
-        Rival etcd = Rival.etcd().start(dataDir)) {
+        Rival etcd = Rival.etcd().start(dataDir);
+        EtcdFloor floors = goClient == null ? null : new EtcdFloor(dataDir, go());
+        SoleMember floor = floors == null ? null : floors.start()) {
+      long turnNanos = TimeUnit.SECONDS.toNanos(seconds);
       EtcdComparison both =
-          new EtcdComparison(ours, etcd, rounds, TimeUnit.SECONDS.toNanos(seconds), go(), progress);
+          new EtcdComparison(ours, etcd, rounds, turnNanos, go(), floor, progress);
       for (String part : chosen) {
         figures.addAll(
             switch (part) {

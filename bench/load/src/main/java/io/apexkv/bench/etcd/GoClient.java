@@ -27,6 +27,13 @@ public record GoClient(Path program) {
    */
   public Turn run(Target store, String workload, int size, int pageKeys, long nanos)
       throws IOException {
+    List<Long> pids = store.servers().stream().map(Target.Server::pid).toList();
+    return run(store.address(0).getPort(), pids, workload, size, pageKeys, nanos);
+  }
+
+  /** The same for the port of these processes. */
+  public Turn run(int port, List<Long> pids, String workload, int size, int pageKeys, long nanos)
+      throws IOException {
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -34,8 +41,8 @@ public record GoClient(Path program) {
                 "-size=" + size,
                 "-page=" + pageKeys,
                 "-time=" + nanos + "ns"));
-    store.servers().forEach(server -> arguments.add(Long.toString(server.pid())));
-    return run(store.address(0).getPort(), arguments);
+    pids.forEach(pid -> arguments.add(pid.toString()));
+    return run(port, arguments);
   }
 
   /** Puts without a warm-up, but after each of the 256 callers has created its key. */

@@ -49,6 +49,12 @@ public record Measurement(
     cpu = List.copyOf(cpu);
   }
 
+  /** The CPU time per operation of the busiest server, usually the leader; 0 if it is unknown. */
+  public double busiestServerMicros() {
+    var servers = cpu.stream().limit(Math.max(0, cpu.size() - 1));
+    return servers.mapToDouble(Cpu::microsPerOperation).max().orElse(0);
+  }
+
   /** What a person has to know before the figures count for anything; null if nothing. */
   public @Nullable String trouble() {
     if (errors > 0) {

@@ -61,7 +61,7 @@ public final class FigureTable {
 
   private static String readableName(String name) {
     for (Preset load : Preset.usual()) {
-      if (name.equals(load.word()) || name.equals(load.word() + ", p99")) {
+      if (name.equals(load.word()) || name.startsWith(load.word() + ", ")) {
         return name.replace(load.word(), load.during(0, 0).description());
       }
     }

@@ -50,16 +50,13 @@ final class Etcd extends ReplicatedRival {
             List.of(
                 "--name=n" + node,
                 "--data-dir=" + programs.directory().resolve("n" + node),
-                "--listen-client-urls=" + url(clientPorts.get(node)),
-                "--advertise-client-urls=" + url(clientPorts.get(node)),
-                "--listen-peer-urls=" + url(peerPorts.get(node)),
-                "--initial-advertise-peer-urls=" + url(peerPorts.get(node)),
                 "--initial-cluster=" + String.join(",", cluster),
                 "--initial-cluster-state=new",
                 "--quota-backend-bytes=" + (8L << 30),
                 "--logger=zap",
                 "--listen-metrics-urls=http://127.0.0.1:" + sparePorts.get(node),
                 "--log-level=error"));
+    words.addAll(urlFlags(url(clientPorts.get(node)), url(peerPorts.get(node))));
     if (certificates != null) {
       words.add("--cert-file=" + certificates.certificate(CertFolder.NODE));
       words.add("--key-file=" + certificates.key(CertFolder.NODE));
@@ -67,6 +64,14 @@ final class Etcd extends ReplicatedRival {
     }
     words.addAll(0, program);
     return words;
+  }
+
+  static List<String> urlFlags(String clients, String peers) {
+    return List.of(
+        "--listen-client-urls=" + clients,
+        "--advertise-client-urls=" + clients,
+        "--listen-peer-urls=" + peers,
+        "--initial-advertise-peer-urls=" + peers);
   }
 
   private String url(int port) {

@@ -1,5 +1,6 @@
 package io.apexkv.bench.rivals;
 
+import io.apexkv.bench.etcd.GoClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -7,11 +8,13 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** A cluster of one member with etcd's default settings, from its first start on. */
 public final class SoleMember implements AutoCloseable {
@@ -28,31 +31,40 @@ public final class SoleMember implements AutoCloseable {
   private Process process;
   private double startSeconds;
 
-  /** Starts the member, and waits for its first write. */
-  private SoleMember(Path parent, List<String> program) throws IOException {
+  /**
+   * Starts the member, and waits for its first write.
+   *
+   * @param commandOf takes the client port and the peer port
+   */
+  SoleMember(Path parent, Function<List<Integer>, List<String>> commandOf) throws IOException {
     programs = new Programs(parent, "member");
     List<Integer> ports = Programs.freePorts(2);
     port = ports.getFirst();
-    String clients = "http://127.0.0.1:" + port;
-    String peers = "http://127.0.0.1:" + ports.getLast();
-    command = new ArrayList<>(program);
-    command.addAll(
-        List.of(
-            "--data-dir=data",
-            "--listen-client-urls=" + clients,
-            "--advertise-client-urls=" + clients,
-            "--listen-peer-urls=" + peers,
-            "--initial-advertise-peer-urls=" + peers,
-            "--initial-cluster=default=" + peers));
+    command = commandOf.apply(ports);
     process = start();
   }
 
   public static SoleMember ofApex(Path parent) throws IOException {
-    return new SoleMember(parent, Etcd.apexProgram());
+    return new SoleMember(parent, ports -> commandOf(Etcd.apexProgram(), ports));
   }
 
   public static SoleMember ofEtcd(Path parent) throws IOException {
-    return new SoleMember(parent, List.of(Objects.toString(Programs.find(Etcd.PROGRAM))));
+    List<String> program = List.of(Objects.toString(Programs.find(Etcd.PROGRAM)));
+    return new SoleMember(parent, ports -> commandOf(program, ports));
+  }
+
+  private static List<String> commandOf(List<String> program, List<Integer> ports) {
+    String peers = "http://127.0.0.1:" + ports.getLast();
+    List<String> command = new ArrayList<>(program);
+    command.addAll(Etcd.urlFlags("http://127.0.0.1:" + ports.getFirst(), peers));
+    command.addAll(List.of("--data-dir=data", "--initial-cluster=default=" + peers));
+    return command;
+  }
+
+  /** Sends SIGTERM, and waits for the exit. */
+  void stop() {
+    process.destroy();
+    process.onExit().join();
   }
 
   /** Sends SIGKILL, starts the member again, and waits for its first write. */
@@ -91,6 +103,11 @@ public final class SoleMember implements AutoCloseable {
     try (InputStream response = call.getInputStream()) { // throws for an error status
       response.transferTo(OutputStream.nullOutputStream());
     }
+  }
+
+  /** The rate of puts through the Go client, without a warm-up. */
+  public double firstPuts(GoClient go, Duration time) throws IOException {
+    return go.firstPuts(port, time).perSecond();
   }
 
   /** From the latest launch to the first acknowledged write. */
