@@ -56,7 +56,10 @@ final class Training {
   /**
    * The work is counted, not timed, so that a training at a low priority gives the same profiles.
    */
-  private static final int NODE_ROUNDS = 100;
+  private static final int NODE_ROUNDS = 400;
+
+  /** A member runs the same code for its peers, but most of its work is in the endpoint. */
+  private static final int PEER_ROUNDS = 25;
 
   private static final int ETCD_ROUNDS = 400;
 
@@ -78,9 +81,9 @@ final class Training {
     try {
       switch (arguments[0]) {
         case "commands" -> COMMANDS.forEach(Training::run);
-        case "node" -> runNodes(Path.of(arguments[1]), true);
+        case "node" -> runNodes(Path.of(arguments[1]), NODE_ROUNDS, true);
         case "etcd" -> {
-          runNodes(Path.of(arguments[1]), false);
+          runNodes(Path.of(arguments[1]), PEER_ROUNDS, false);
           runMember(Path.of(arguments[1], "member"));
         }
         default -> throw new IllegalArgumentException("expected commands, node or etcd");
@@ -108,7 +111,7 @@ final class Training {
   }
 
   /** Three nodes, because a node that has only led is slow when it follows. */
-  private static void runNodes(Path directory, boolean hasHttp)
+  private static void runNodes(Path directory, int rounds, boolean hasHttp)
       throws IOException, StartRefused, InterruptedException {
     run(List.of("node", "--print-config", "--id", "1", "--data-dir", directory.toString()));
     ClusterId cluster = ClusterId.parse("7a");
@@ -133,8 +136,7 @@ final class Training {
         serveHttp(new ServedNode(settings, cluster, node.meters(), node.logins(), Logs::recent));
       }
     }
-    TrainingLoad.run(
-        members.stream().map(Member::address).toList(), hasHttp ? NODE_ROUNDS : NODE_ROUNDS / 4);
+    TrainingLoad.run(members.stream().map(Member::address).toList(), rounds);
     nodes.keySet().forEach(Node::stop);
     for (Thread thread : nodes.values()) {
       thread.join();
