@@ -2,6 +2,7 @@ package io.apexkv.admin.bootstrap;
 
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.core.Address;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Hello;
@@ -38,7 +39,7 @@ final class FounderPort implements AutoCloseable {
   private static final int SILENCE_MILLIS = 500;
 
   private static final int HANDSHAKE_MILLIS = 5_000;
-  private static final int LISTEN_POLL_MILLIS = 10;
+  private static final Duration LISTEN_POLL = Duration.ofMillis(10);
 
   /**
    * A server redials a peer that has refused it within half a second, and version 0.2.0 within one.
@@ -90,9 +91,8 @@ final class FounderPort implements AutoCloseable {
 
   /** Waits until it {@link #hasListened}, at most for this time. */
   void listen(Duration timeout) throws InterruptedException {
-    long endNanos = System.nanoTime() + timeout.toNanos();
-    while (!hasListened() && System.nanoTime() - endNanos < 0) {
-      Thread.sleep(LISTEN_POLL_MILLIS);
+    if (!Deadline.after(timeout).await(LISTEN_POLL, this::hasListened) && Thread.interrupted()) {
+      throw new InterruptedException();
     }
   }
 
