@@ -89,7 +89,7 @@ class TurnsTest {
   private BenchResult withCpu(String system, double... micros) {
     List<Measurement.Cpu> cpu =
         Arrays.stream(micros).mapToObj(each -> new Measurement.Cpu("process", each, 0)).toList();
-    Load load = loads.get("put-1");
+    Load load = loads.values().iterator().next();
     return BenchResult.of(
         system,
         new Measurement("put-1", load, 1, 1, 1, 0, null, new Histogram(3), new int[0], cpu));

@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import static io.apexkv.kernel.node.DowntimeCluster.HOUR;
 import static io.apexkv.kernel.node.DowntimeCluster.MINUTE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;

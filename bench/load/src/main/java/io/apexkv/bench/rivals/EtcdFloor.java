@@ -1,6 +1,5 @@
 package io.apexkv.bench.rivals;
 
-import io.apexkv.bench.EtcdFloorServer;
 import io.apexkv.bench.etcd.GoClient;
 import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.kernel.base.Nullable;

@@ -1,4 +1,4 @@
-package io.apexkv.bench;
+package io.apexkv.bench.rivals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
