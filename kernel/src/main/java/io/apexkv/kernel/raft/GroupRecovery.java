@@ -109,7 +109,7 @@ public final class GroupRecovery {
     log.doubtBeginning();
   }
 
-  /** The voter that the first election prefers does not wait any longer. */
+  /** Campaigns now if the first election prefers this voter. */
   public void hurry(long nowNanos) {
     standing.hurry(nowNanos);
   }

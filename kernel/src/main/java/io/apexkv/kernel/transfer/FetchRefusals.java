@@ -4,9 +4,8 @@ import io.apexkv.kernel.base.Nullable;
 import java.util.TreeMap;
 
 /**
- * The snapshots that did not fit on the disk. It spaces the attempts at one whose tables do not
- * fit: each attempt downloads and writes all that does fit, and the leader repeats its offer at
- * once.
+ * The snapshots that did not fit on the disk. It backs off from a snapshot whose tables do not fit:
+ * each attempt downloads and writes all that does fit, and the leader repeats its offer at once.
  */
 final class FetchRefusals {
   private static final long MAX_PAUSE_NANOS = 30_000_000_000L;
@@ -33,12 +32,11 @@ final class FetchRefusals {
    * The pause is a quarter of the time since this snapshot's first failure. It is at most half a
    * minute, or as long as the attempt if that took longer.
    */
-  void refuseTable(long nowNanos, Snapshot snapshot) {
+  void refuseTable(long nowNanos, long attemptNanos, Snapshot snapshot) {
     last = snapshot;
     wasTable = true;
     Failure before = failureOf(snapshot.group, snapshot.index);
     long firstNanos = before == null ? nowNanos : before.firstNanos;
-    long attemptNanos = before == null ? 0 : nowNanos - before.retryAtNanos;
     long pauseNanos =
         Math.min((nowNanos - firstNanos) / 4, Math.max(MAX_PAUSE_NANOS, attemptNanos));
     byGroup.put(snapshot.group, new Failure(snapshot.index, firstNanos, nowNanos + pauseNanos));

@@ -36,6 +36,8 @@ final class SnapshotFetch {
   /** The snapshot that is fetched; null if none is. */
   private @Nullable SnapshotHeader header;
 
+  private long beganNanos;
+
   /** Of the last snapshot that was begun. */
   private @Nullable Download download;
 
@@ -85,6 +87,7 @@ final class SnapshotFetch {
       return;
     }
     header = offered.fetched();
+    beganNanos = nowNanos;
     Download.Origin origin =
         new Download.Origin(peer, group, offeredSequence, offered.payloadBytes());
     download = new Download(link, origin, writer, nowNanos);
@@ -230,7 +233,7 @@ final class SnapshotFetch {
       case FETCHING -> refusals.tablesFit(fetched.group());
       case FAILED -> abandon(fetched.group());
       case NO_SPACE -> {
-        refusals.refuseTable(nowNanos, nameOf(fetched));
+        refusals.refuseTable(nowNanos, nowNanos - beganNanos, nameOf(fetched));
         abandon(fetched.group());
       }
       case WHOLE -> {

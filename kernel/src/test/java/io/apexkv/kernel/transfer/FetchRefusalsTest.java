@@ -17,22 +17,15 @@ class FetchRefusalsTest {
     assertEquals(0, pauseSeconds(0));
     fail(8 * SECOND, 1, 7);
     assertEquals(2, pauseSeconds(8));
-    long seconds = 10;
-    while (seconds < 1000) {
-      fail(seconds * SECOND, 1, 7);
-      seconds += pauseSeconds(seconds) + 1;
-    }
-    fail(seconds * SECOND, 1, 7);
-    assertEquals(30, pauseSeconds(seconds));
+    fail(1000 * SECOND, 1, 7);
+    assertEquals(30, pauseSeconds(1000));
   }
 
   @Test
-  void aLongAttemptIsFollowedByALongerPause() {
+  void aLongAttemptIsFollowedByAsLongAPause() {
     fail(0, 1, 7);
-    fail(1000 * SECOND, 1, 7);
-    assertEquals(250, pauseSeconds(1000));
-    fail(1350 * SECOND, 1, 7);
-    assertEquals(100, pauseSeconds(1350));
+    refusals.refuseTable(1000 * SECOND, 100 * SECOND, new FetchRefusals.Snapshot(1, 7, 1));
+    assertEquals(100, pauseSeconds(1000));
   }
 
   @Test
@@ -46,7 +39,7 @@ class FetchRefusalsTest {
   }
 
   private void fail(long nowNanos, long group, long index) {
-    refusals.refuseTable(nowNanos, new FetchRefusals.Snapshot(group, index, 1));
+    refusals.refuseTable(nowNanos, SECOND, new FetchRefusals.Snapshot(group, index, 1));
   }
 
   private long pauseSeconds(long from) {
