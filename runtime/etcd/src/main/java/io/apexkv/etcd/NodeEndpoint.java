@@ -169,7 +169,11 @@ public final class NodeEndpoint {
             settings.ownsCluster);
     try (ClusterLink link =
             ClusterLink.await(
-                List.of(own.address()), keyspace, settings.ownsCluster, meters::activity);
+                List.of(own.address()),
+                keyspace,
+                settings.ownsCluster,
+                own.server(),
+                meters::activity);
         LocalMember member = LocalMember.start(link, own, this::removed);
         EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
       awaitUsers(link, logins);

@@ -58,6 +58,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   private final List<String> seeds;
   private final String name;
+  private final int localNode;
   private final LeaderTimeouts timeouts;
   private final LeaderPoller poll;
   private final IdleThrottle leaderPolls;
@@ -82,7 +83,12 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private volatile int foundKeyspace;
 
   private ClusterLink(
-      List<String> seeds, String name, LeaderTimeouts timeouts, LongSupplier activity) {
+      List<String> seeds,
+      String name,
+      LeaderTimeouts timeouts,
+      int localNode,
+      LongSupplier activity) {
+    this.localNode = localNode;
     this.timeouts = timeouts;
     leaderPolls = new IdleThrottle(activity, IDLE_LEADER_PERIOD);
     keyspacePolls = new IdleThrottle(activity);
@@ -102,15 +108,16 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
    * @throws UserMistake if the cluster refuses, so that waiting would not help
    */
   public static ClusterLink await(List<String> seeds, String name) throws InterruptedException {
-    return await(seeds, name, false, System::nanoTime); // remote nodes never count as idle
+    return await(seeds, name, false, 0, System::nanoTime); // remote nodes never count as idle
   }
 
   /**
    * @param staysClosed whether a dropped keyspace with authentication prevents the creation
-   * @param activity of the node in this process; see {@link IdleThrottle}
+   * @param localNode the id of the node in this process; 0 if there is none
+   * @param activity of that node; see {@link IdleThrottle}
    */
   public static ClusterLink await(
-      List<String> seeds, String name, boolean staysClosed, LongSupplier activity)
+      List<String> seeds, String name, boolean staysClosed, int localNode, LongSupplier activity)
       throws InterruptedException {
     ClusterLink link;
     try (LeaderPoller first = new LeaderPoller(seeds, _ -> true)) {
@@ -120,7 +127,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
                 var _ = first.ask();
                 return first.electionTimeout();
               });
-      link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout), activity);
+      link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout), localNode, activity);
     }
     try {
       link.begin(staysClosed);
@@ -362,14 +369,16 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   private void pollLoop() {
     OutageLogger errorLog = new OutageLogger();
+    boolean isLeaderLocal = false; // local activity says nothing about a remote leader
     while (!Thread.currentThread().isInterrupted()) {
       try {
-        // The activity of this process's node says nothing about another one.
-        if (leaderPolls.isDue() || !lastResponder().equals(seeds.getFirst())) {
+        if (leaderPolls.isDue() || !isLeaderLocal) {
+          isLeaderLocal = false; // a failed poll is repeated in the next turn
           int found = foundKeyspace;
           leaderStatus = poll.ask();
           keyspace = found == 0 ? keyspace : found;
           errorLog.clear();
+          isLeaderLocal = poll.leader() == localNode;
         }
         refreshKeyspaceId();
       } catch (IOException | UserMistake failed) {

@@ -38,6 +38,7 @@ final class LeaderPoller implements AutoCloseable {
 
   private UserReport newest = NO_USERS;
   private int level;
+  private int leader;
 
   /**
    * @param isServed whether the endpoint's requests go to this cluster by now
@@ -55,7 +56,7 @@ final class LeaderPoller implements AutoCloseable {
     try {
       ClusterDescription description = nodes.describe();
       lastResponder = nodes.address();
-      int leader = groupOf(description).leader();
+      leader = groupOf(description).leader();
       String address = description.addressOf(leader);
       if (address != null && leader != description.node() && nextLeaderAttempt.hasPassed()) {
         description = describeLeader(address);
@@ -69,6 +70,11 @@ final class LeaderPoller implements AutoCloseable {
   /** The election timeout of the node that has answered the last {@link #ask}. */
   Duration electionTimeout() throws IOException {
     return nodes.connection().electionTimeout();
+  }
+
+  /** The leader's id, after a successful {@link #ask}. */
+  int leader() {
+    return leader;
   }
 
   /** The address of the last node that has answered, even if it knew no leader. */
