@@ -75,8 +75,7 @@ node_options="$huge_pages -Xmx256m $server_options"
 grpc_options='--sun-misc-unsafe-memory-access=allow'
 # A node with an etcd endpoint. That sizes its bounds by the heap, and huge pages would raise its RSS. The trim returns
 # the compiler's memory. The optimizing compiler waits for more calls, so that a light load does not pay for it.
-# Garbage fills the old generation before it is collected, so the initial heap sets the level of the RSS.
-member_options="$server_options -Xms128m -Xmn32m $grpc_options -Dio.netty.leakDetection.level=disabled
+member_options="-Xmn32m $server_options $grpc_options -Dio.netty.leakDetection.level=disabled
   -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000 -XX:Tier2InvokeNotifyFreqLog=14"
 # The etcd endpoint sizes its bounds by its heap, and has nothing to lose in a restart.
 # Less inlining halves the compiler's work, and calls cost no more.
@@ -200,6 +199,8 @@ scenario | replay | check | bench) ;; # long and hot: the full compiler
   cache=$caches/commands.aot
   ;;
 esac
+# shellcheck disable=SC2086,SC2116
+if [ "$command" = bench ]; then set -- "-Dapex.memberOptions=$(echo $common_options $member_options)" "$@"; fi
 case $command in bench | import | export) set -- "$grpc_options" "$@" ;; esac
 if [ -z "$classes_first" ]; then
   if [ -n "$cache" ] && [ -e "$cache" ]; then

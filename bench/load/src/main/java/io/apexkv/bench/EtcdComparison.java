@@ -114,12 +114,12 @@ public record EtcdComparison(
             .atMost(Figure.NO_TARGET, name + ", client's CPU", ETCD, "us"));
   }
 
-  /** The floor's median CPU time per call, after a warm-up. */
+  /** The floor's median CPU time per call, after a warm-up as long as ApexKV's. */
   private double floorMicros(String workload) throws IOException {
     GoClient client = Objects.requireNonNull(go);
     SoleMember server = Objects.requireNonNull(floor);
     List<Long> pids = List.of(server.pid());
-    client.run(server.port(), pids, workload, LOAD_KEYS, 0, 2 * turnNanos);
+    client.run(server.port(), pids, workload, LOAD_KEYS, 0, 2 * WARM_UP_TURNS * turnNanos);
     double[] micros = new double[rounds];
     for (int round = 0; round < rounds; round++) {
       micros[round] =

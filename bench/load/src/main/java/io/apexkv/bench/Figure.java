@@ -25,7 +25,7 @@ public record Figure(
 
   public static final double NO_TARGET = 0;
 
-  private static final String CPU = ", busiest CPU";
+  private static final String CPU = ", server's CPU";
 
   /** Measures something once. */
   @FunctionalInterface
@@ -100,13 +100,13 @@ public record Figure(
             new Pair(ours.p99Millis(), other.p99Millis())
                 .atMost(NO_TARGET, other.name() + ", p99", result.system(), "ms"));
         Pair busiest = new Pair(ours.busiestServerMicros(), other.busiestServerMicros());
-        if (busiest.ours > 0 && busiest.other > 0) {
-          cpuTimes.add(busiest.atMost(NO_TARGET, other.name() + CPU, result.system(), "us"));
-        }
+        cpuTimes.add(busiest.atMost(NO_TARGET, other.name() + CPU, result.system(), "us"));
       }
     }
     rates.addAll(latencies);
-    rates.addAll(cpuTimes);
+    if (cpuTimes.stream().allMatch(time -> time.ours > 0 && time.other > 0)) { // 0 is unknown
+      rates.addAll(cpuTimes);
+    }
     return rates;
   }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -27,6 +28,8 @@ public record StartupComparison(
   private static final String ETCD = "etcd";
   private static final int LIGHT_PUTS_PER_SECOND = 50;
   private static final Duration FIRST_SECONDS = Duration.ofSeconds(2);
+  private static final int TRAINING_PUTS = 2_000;
+  private static final Duration TRAINING_TIME = Duration.ofSeconds(5);
 
   /** etcd's start includes a random part of its election timeout, so it needs more samples. */
   private static final int STARTS_PER_ROUND = 3;
@@ -69,7 +72,8 @@ public record StartupComparison(
     Samples<Start> starts = new Samples<>();
     Samples<Costs> costs = new Samples<>();
     progress.accept("training the floor");
-    try (EtcdFloor floor = new EtcdFloor(dataDir, go)) {
+    try (EtcdFloor floor = new EtcdFloor(dataDir)) {
+      floor.train(this::train);
       progress.accept("starting single members");
       for (int i = 0; i < rounds * STARTS_PER_ROUND; i++) {
         starts.ours.add(startOf(SoleMember.ofApex(dataDir)));
@@ -100,15 +104,24 @@ public record StartupComparison(
     List<Figure> figures =
         new ArrayList<>(costs.atMost(2, name, "%", each -> cpu.apply(each).all()));
     Figure.Pair withoutJit = costs.medians(each -> cpu.apply(each).withoutJit());
-    figures.add(1, withoutJit.atMost(Figure.NO_TARGET, name + " less JIT", ETCD, "%"));
+    figures.add(withoutJit.atMost(Figure.NO_TARGET, "no JIT: " + name, ETCD, "%"));
     return figures;
+  }
+
+  private void train(SoleMember floor) throws IOException {
+    for (int i = 0; i < TRAINING_PUTS; i++) {
+      floor.put();
+    }
+    if (go != null) {
+      var _ = go.firstPuts(floor.port(), TRAINING_TIME);
+    }
   }
 
   private Start startOf(SoleMember member) throws IOException {
     try (member) {
       double firstSeconds = member.startSeconds();
       member.restart();
-      double puts = go == null ? 0 : member.firstPuts(go, FIRST_SECONDS);
+      double puts = go == null ? 0 : go.firstPuts(member.port(), FIRST_SECONDS).perSecond();
       return new Start(firstSeconds, member.startSeconds(), puts);
     }
   }
@@ -126,7 +139,7 @@ public record StartupComparison(
   /** The member's share of a core in one period, with evenly spaced puts. */
   private Cpu cpuOf(SoleMember member, long puts) throws IOException, InterruptedException {
     long cpuNanos = CpuMeter.nanosOf(member.pid());
-    long jitNanos = CpuMeter.compilerNanosOf(member.pid());
+    Map<Path, Long> before = CpuMeter.nanosByThread(member.pid(), false);
     long beganNanos = System.nanoTime();
     for (long i = 0; i < puts; i++) {
       sleepUntil(beganNanos + period.toNanos() * i / puts);
@@ -135,7 +148,11 @@ public record StartupComparison(
     sleepUntil(beganNanos + period.toNanos());
     double percentPerNano = 100.0 / (System.nanoTime() - beganNanos);
     double all = percentPerNano * (CpuMeter.nanosOf(member.pid()) - cpuNanos);
-    return new Cpu(all, all - percentPerNano * (CpuMeter.compilerNanosOf(member.pid()) - jitNanos));
+    long ownNanos =
+        CpuMeter.nanosByThread(member.pid(), false).entrySet().stream()
+            .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
+            .sum();
+    return new Cpu(all, percentPerNano * ownNanos);
   }
 
   private static void sleepUntil(long nanoTime) throws InterruptedException {

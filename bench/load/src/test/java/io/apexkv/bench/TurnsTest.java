@@ -82,7 +82,7 @@ class TurnsTest {
     List<Figure> figures =
         Figure.ofComparison(List.of(withCpu("apexkv", 2, 6, 3, 50), withCpu("other", 4, 70)));
 
-    assertEquals("put-1, busiest CPU", figures.getLast().name());
+    assertEquals("put-1, server's CPU", figures.getLast().name());
     assertEquals(1.5, figures.getLast().ratio());
   }
 

@@ -212,8 +212,8 @@ final class EtcdBenchCommand extends FigureCommand {
     ConfigMaps.keepConnections();
     try (Rival ours = Rival.apexAsEtcd(dataDir, memoryBytes);
         Rival etcd = Rival.etcd().start(dataDir);
-        EtcdFloor floors = goClient == null ? null : new EtcdFloor(dataDir, go());
-        SoleMember floor = floors == null ? null : floors.start()) {
+        EtcdFloor floors = new EtcdFloor(dataDir);
+        SoleMember floor = goClient == null ? null : floors.start()) {
       long turnNanos = TimeUnit.SECONDS.toNanos(seconds);
       EtcdComparison both =
           new EtcdComparison(ours, etcd, rounds, turnNanos, go(), floor, progress);

@@ -31,7 +31,7 @@ public record GoClient(Path program) {
     return run(store.address(0).getPort(), pids, workload, size, pageKeys, nanos);
   }
 
-  /** The same for the port of these processes. */
+  /** Runs a workload against a port, and counts the CPU time of these processes. */
   public Turn run(int port, List<Long> pids, String workload, int size, int pageKeys, long nanos)
       throws IOException {
     List<String> arguments =

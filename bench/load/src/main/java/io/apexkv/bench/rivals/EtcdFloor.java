@@ -1,61 +1,60 @@
 package io.apexkv.bench.rivals;
 
-import io.apexkv.bench.etcd.GoClient;
-import io.apexkv.cli.process.LocalEtcd;
-import io.apexkv.kernel.base.Nullable;
+import io.apexkv.console.shell.Subprocess;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-/**
- * Starts processes of {@link EtcdFloorServer}, with an endpoint's Java options and an ahead-of-time
- * cache of their own.
- */
+/** Starts processes of {@link EtcdFloorServer}, with the Java options of a member. */
 public final class EtcdFloor implements AutoCloseable {
-  private static final int TRAINING_PUTS = 2_000;
-  private static final Duration TRAINING_TIME = Duration.ofSeconds(5);
+  /** Set by the launcher. */
+  private static final String JAVA_OPTIONS =
+      System.getProperty("apex.memberOptions", "-XX:+UseSerialGC");
+
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+  /** The requests of a training. */
+  @FunctionalInterface
+  public interface Workload {
+    void run(SoleMember server) throws IOException;
+  }
 
   private final Programs folder;
-  private final Path cache;
+  private List<String> cacheOptions = List.of();
+
+  public EtcdFloor(Path parent) throws IOException {
+    folder = new Programs(parent, "floor");
+  }
 
   /**
-   * Trains the cache.
-   *
-   * @param go null to train without gRPC
+   * Gives later processes an ahead-of-time cache. Java caches no folder of classes, so with one
+   * this does nothing, and a member has no cache either.
    */
-  public EtcdFloor(Path parent, @Nullable GoClient go) throws IOException {
-    folder = new Programs(parent, "floor");
-    cache = folder.directory().resolve("floor.aot").toAbsolutePath();
-    try (SoleMember training = member("-XX:AOTCacheOutput=" + cache)) {
-      for (int i = 0; i < TRAINING_PUTS; i++) {
-        training.put();
-      }
-      if (go != null) {
-        training.firstPuts(go, TRAINING_TIME);
-      }
-      training.stop();
-      if (!Files.exists(cache)) {
-        throw new IOException("Java has made no cache for the floor");
-      }
-    } catch (IOException failed) {
-      throw folder.giveUp(failed);
+  public void train(Workload workload) throws IOException {
+    if (Stream.of(CLASS_PATH.split(File.pathSeparator)).anyMatch(path -> !path.endsWith(".jar"))) {
+      return;
     }
+    Path cache = folder.directory().resolve("floor.aot").toAbsolutePath();
+    cacheOptions = List.of("-XX:AOTCacheOutput=" + cache);
+    try (SoleMember training = start()) {
+      workload.run(training);
+      training.stop();
+    }
+    // In this mode, a missing or rejected cache fails the start.
+    cacheOptions = List.of("-XX:AOTCache=" + cache, "-XX:AOTMode=on", "-XX:+VerifySharedSpaces");
   }
 
   /** A new process that has answered its first put. */
   public SoleMember start() throws IOException {
-    return member("-XX:AOTCache=" + cache);
-  }
-
-  private SoleMember member(String cacheOption) throws IOException {
     return new SoleMember(
         folder.directory(),
         ports -> {
-          List<String> command = new ArrayList<>(LocalEtcd.java());
-          command.addAll(List.of(cacheOption, "-cp", System.getProperty("java.class.path")));
+          List<String> command = new ArrayList<>(List.of(Subprocess.JAVA, "-cp", CLASS_PATH));
+          command.addAll(List.of(JAVA_OPTIONS.split(" ")));
+          command.addAll(cacheOptions);
           command.addAll(List.of(EtcdFloorServer.class.getName(), "" + ports.getFirst()));
           return command;
         });

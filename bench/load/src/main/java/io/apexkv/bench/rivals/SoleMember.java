@@ -1,6 +1,5 @@
 package io.apexkv.bench.rivals;
 
-import io.apexkv.bench.etcd.GoClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -8,7 +7,6 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -61,10 +59,10 @@ public final class SoleMember implements AutoCloseable {
     return command;
   }
 
-  /** Sends SIGTERM, and waits for the exit. */
+  /** Sends SIGTERM, and waits for the exit, at most as long as for a start. */
   void stop() {
     process.destroy();
-    process.onExit().join();
+    process.onExit().completeOnTimeout(process, START_TIMEOUT_NANOS, TimeUnit.NANOSECONDS).join();
   }
 
   /** Sends SIGKILL, starts the member again, and waits for its first write. */
@@ -103,11 +101,6 @@ public final class SoleMember implements AutoCloseable {
     try (InputStream response = call.getInputStream()) { // throws for an error status
       response.transferTo(OutputStream.nullOutputStream());
     }
-  }
-
-  /** The rate of puts through the Go client, without a warm-up. */
-  public double firstPuts(GoClient go, Duration time) throws IOException {
-    return go.firstPuts(port, time).perSecond();
   }
 
   /** From the latest launch to the first acknowledged write. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdFloorTest {
   @Test
   void theFloorAnswersJsonAndGrpcAndLeavesNoFiles(@TempDir Path parent) throws IOException {
-    try (EtcdFloor floor = new EtcdFloor(parent, null);
+    try (EtcdFloor floor = new EtcdFloor(parent);
         SoleMember server = floor.start()) {
       server.put();
       ManagedChannel channel =

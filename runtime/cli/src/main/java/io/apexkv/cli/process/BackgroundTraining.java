@@ -56,7 +56,8 @@ public final class BackgroundTraining {
     boolean isShared = System.getProperty("java.vm.info", "").contains("sharing");
     boolean exists = Files.exists(cache.fileIn(folder));
     if (exists && !isShared) {
-      LOG.info("Java ignores {}, which is corrupt or does not fit", cache.fileIn(folder));
+      LOG.info(
+          "Java ignores {}, which is corrupt or incompatible with this JVM", cache.fileIn(folder));
     }
     if ((exists && isShared) || wasTried(cache, folder)) {
       return;
@@ -97,7 +98,8 @@ public final class BackgroundTraining {
               .redirectOutput(Redirect.appendTo(folder.resolve(cache.label() + ".log").toFile()))
               .start();
       LOG.info(
-          "process {} trains a cache for faster starts in {}, unless another does",
+          "process {} trains a cache for faster starts in {}, unless another process is training"
+              + " it",
           process.pid(),
           folder);
     } catch (IOException failed) {

@@ -110,18 +110,12 @@ public record LocalEtcd(ClusterFiles files) {
 
   /** The command that runs {@code apex etcd} on this JVM's classes, without options. */
   public static List<String> program() {
-    List<String> command = new ArrayList<>(java());
-    command.addAll(AotCache.ETCD.javaOptions());
-    command.addAll(BackgroundTraining.javaOptions());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeStarter.MAIN, NAME));
-    return command;
-  }
-
-  /** Java with the options of an endpoint, but without its cache. */
-  public static List<String> java() {
     List<String> command = new ArrayList<>(List.of(Subprocess.JAVA));
     command.addAll(
         List.of(System.getProperty(JAVA_OPTIONS, "-XX:+UseSerialGC").strip().split("\\s+")));
+    command.addAll(AotCache.ETCD.javaOptions());
+    command.addAll(BackgroundTraining.javaOptions());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeStarter.MAIN, NAME));
     return command;
   }
 
