@@ -14,9 +14,13 @@ case ${BASH_VERSION:+$-} in
 esac
 set -eu +fC
 
-# Where this script is, also when called through a symbolic link.
+# Where this script is, also when called through a symbolic link. A release's bin/etcd is one, and runs as-etcd.
 script=$0
-while [ -L "$script" ]; do
+is_etcd=false
+while
+  if [ "${script##*/}" = etcd ]; then is_etcd=true; fi
+  [ -L "$script" ]
+do
   link=$(command -p readlink -- "$script")
   case $link in
   /*) script=$link ;;
@@ -136,11 +140,11 @@ else
   esac
 fi
 
-if [ "${program##*/}" = etcd ]; then program=$home/apex; fi
+if [ "$is_etcd" = true ]; then program=$home/apex; fi
 
 # From here on "$@" grows at its front, since it is the only list that every shell has. What has no quotes is a
 # list of words.
-if [ "${0##*/}" = etcd ]; then set -- as-etcd "$@"; fi # bin/etcd of a release
+if [ "$is_etcd" = true ]; then set -- as-etcd "$@"; fi
 command=${1:-}
 main=io.apexkv.cli.Main
 classes=$(class_path "$app")

@@ -138,6 +138,16 @@ class LauncherTest {
         lines.subList(lines.size() - 3, lines.size()));
   }
 
+  @Test
+  void aLinkOfAnyNameToEtcdRunsAsEtcd() throws Exception {
+    machine.installJdk("usr/lib/jvm/25", "25.0.1");
+    Path etcd = Files.createSymbolicLink(machine.root.resolve("etcd"), Path.of("repo/apex"));
+    Path link = Files.createSymbolicLink(machine.root.resolve("etcd-3.7"), etcd);
+    List<String> lines = machine.start(machine.root, link, "--version").out();
+    assertEquals(
+        List.of("word: as-etcd", "word: --version"), lines.subList(lines.size() - 2, lines.size()));
+  }
+
   /** A class path has colons between its parts. */
   @Test
   void aPathWithAColonIsRefused() throws Exception {
