@@ -79,11 +79,12 @@ node_options="$huge_pages -Xmx256m $server_options"
 grpc_options='--sun-misc-unsafe-memory-access=allow'
 # A node with an etcd endpoint. That sizes its bounds by the heap, and huge pages would raise its RSS. The trim returns
 # the compiler's memory. The optimizing compiler waits for more calls, so that a light load does not pay for it.
+# One collection by HeapTrimmer must shrink the heap, which Java would spread over four.
 member_options="-Xmn32m $server_options $grpc_options -Dio.netty.leakDetection.level=disabled
-  -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000 -XX:Tier2InvokeNotifyFreqLog=14"
+  -XX:-ShrinkHeapInSteps -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000 -XX:Tier2InvokeNotifyFreqLog=14"
 # The etcd endpoint sizes its bounds by its heap, and has nothing to lose in a restart.
 # Less inlining halves the compiler's work, and calls cost no more.
-etcd_options="$grpc_options -Xms256m -Xmn128m -XX:+ExitOnOutOfMemoryError
+etcd_options="$grpc_options -Xms256m -Xmn128m -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError
   -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:-UseProfiledLoopPredicate -Dio.netty.leakDetection.level=disabled"
 # Short commands: start fast.
 short_options='-XX:TieredStopAtLevel=1'

@@ -76,7 +76,7 @@ part_soak() {
   local -x ETCDCTL_CACERT=$pki/ca.crt ETCDCTL_CERT=$pki/m1.crt ETCDCTL_KEY=$pki/m1.key
   local n pid load sampler began lost round=0 grows=
   local await_seconds=600
-  # Garbage raises the RSS until the old generation is full. A small one fills in the first third, and so hides no leak.
+  # Garbage raises the RSS until the initial heap is full. A small one fills in the first third, and so hides no leak.
   local -x APEX_JAVA_OPTS="-Xms96m ${APEX_JAVA_OPTS:-}"
   start_founders
   start_control_plane

@@ -5,6 +5,7 @@ import io.apexkv.cli.log.Logs;
 import io.apexkv.cli.process.AotCache;
 import io.apexkv.cli.process.BackgroundTraining;
 import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.HeapTrimmer;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.tls.EndpointTlsOptions;
@@ -156,6 +157,7 @@ public final class EtcdCommand extends ApexCommand {
                 "serves the keyspace '{}' at {}",
                 keyspace,
                 endpoint.url() + endpoint.gatewayUrl().map(", and as JSON at "::concat).orElse(""));
+        HeapTrimmer.start();
         BackgroundTraining.startIfNeeded(AotCache.ETCD, Runtime.getRuntime().maxMemory(), null);
         stop.await();
       }

@@ -14,6 +14,7 @@ import io.apexkv.cli.config.RecordOptions;
 import io.apexkv.cli.log.Logs;
 import io.apexkv.cli.process.AotCache;
 import io.apexkv.cli.process.BackgroundTraining;
+import io.apexkv.cli.process.HeapTrimmer;
 import io.apexkv.cli.process.LastHalt;
 import io.apexkv.cli.process.PidFile;
 import io.apexkv.cli.tls.NodeTlsOptions;
@@ -341,6 +342,7 @@ public final class NodeCommand extends ApexCommand {
             settings.drainMillis());
     // Else the first collection copies all that the start has made, and stops heartbeats for long.
     System.gc();
+    HeapTrimmer.start();
 
     BackgroundTraining.startIfNeeded(AotCache.ofThisNode(), settings.memoryBytes(), directory());
     mapOptions.applyInBackground(settings);
