@@ -8,15 +8,25 @@ import org.junit.jupiter.api.Test;
 class OutageLoggerTest {
   private static final long SECOND = 1_000_000_000L;
 
+  private long nowNanos;
+  private final OutageLogger outage = new OutageLogger(() -> nowNanos);
+
   @Test
   void onlyAnOutageThatLastsIsLoggedAndEachErrorOnce() {
-    OutageLogger outage = new OutageLogger();
-    assertFalse(outage.isNews(0, "no leader"));
+    assertFalse(outage.shouldLog("no leader"));
+    nowNanos += 5 * SECOND;
     outage.clear();
-    assertFalse(outage.isNews(5 * SECOND, "no leader"));
-    assertFalse(outage.isNews(6 * SECOND, "no leader"));
-    assertTrue(outage.isNews(7 * SECOND, "no leader"));
-    assertFalse(outage.isNews(8 * SECOND, "no leader"));
-    assertTrue(outage.isNews(8 * SECOND, "refused"));
+    nowNanos += SECOND;
+    assertFalse(outage.shouldLog("no leader"));
+    nowNanos += SECOND;
+    assertTrue(outage.shouldLog("no leader"));
+    assertFalse(outage.shouldLog("no leader"));
+    assertTrue(outage.shouldLog("refused"));
+  }
+
+  @Test
+  void theFirstErrorOfALongAttemptIsLogged() {
+    nowNanos += 60 * SECOND;
+    assertTrue(outage.shouldLog("the import has failed"));
   }
 }
