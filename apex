@@ -14,7 +14,7 @@ case ${BASH_VERSION:+$-} in
 esac
 set -eu +fC
 
-# Where this script is, also when called through a symbolic link. A release's bin/etcd is one, and runs as-etcd.
+# Where this script is, also when called through a symbolic link. A link named etcd in the chain selects as-etcd.
 script=$0
 is_etcd=false
 while
@@ -58,11 +58,12 @@ if [ "$apexkv_java_version" -gt 25 ]; then # it may have dropped some of the tun
 fi
 # A node's data lives outside the heap, within a budget of its own (--memory). With a smaller MetaspaceSize, loading
 # classes would cause full collections.
+# One collection by HeapTrimmer must shrink the heap, which Java would spread over four.
 # The other options save two thirds of the compiler's work, which takes the cores from a new node's clients. It would
 # compile the way of a request again for each caller, with each copy and checksum inlined, and each loop once more.
 # A method that was only warm in training stays in C1 for 250 times as many calls as usual. The Tier2Invoke and Tier3
 # options shorten that for loops over a batch, which are rarely called but do much work.
-server_options='-Xms256m -XX:MetaspaceSize=128m -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
+server_options='-Xms256m -XX:MetaspaceSize=128m -XX:-ShrinkHeapInSteps -XX:MaxDirectMemorySize=1t -XX:+ExitOnOutOfMemoryError
   -XX:FreqInlineSize=100 -XX:-UseProfiledLoopPredicate -XX:Tier2BackedgeNotifyFreqLog=22
   -XX:Tier2InvokeNotifyFreqLog=10 -XX:Tier3MinInvocationThreshold=4
   -XX:Tier4BackEdgeThreshold=2000000 -XX:CompileCommand=quiet
@@ -79,9 +80,8 @@ node_options="$huge_pages -Xmx256m $server_options"
 grpc_options='--sun-misc-unsafe-memory-access=allow'
 # A node with an etcd endpoint. That sizes its bounds by the heap, and huge pages would raise its RSS. The trim returns
 # the compiler's memory. The optimizing compiler waits for more calls, so that a light load does not pay for it.
-# One collection by HeapTrimmer must shrink the heap, which Java would spread over four.
 member_options="-Xmn32m $server_options $grpc_options -Dio.netty.leakDetection.level=disabled
-  -XX:-ShrinkHeapInSteps -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000 -XX:Tier2InvokeNotifyFreqLog=14"
+  -XX:InlineSmallCode=1000 -XX:TrimNativeHeapInterval=10000 -XX:Tier2InvokeNotifyFreqLog=14"
 # The etcd endpoint sizes its bounds by its heap, and has nothing to lose in a restart.
 # Less inlining halves the compiler's work, and calls cost no more.
 etcd_options="$grpc_options -Xms256m -Xmn128m -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError

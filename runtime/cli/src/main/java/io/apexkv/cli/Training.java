@@ -63,7 +63,7 @@ final class Training {
 
   private static final int ETCD_ROUNDS = 400;
 
-  /** It takes half a minute on an idle machine, but far longer at a low priority on a busy one. */
+  /** It takes up to a minute on an idle machine, but far longer at a low priority on a busy one. */
   private static final long LIMIT_MILLIS = 900_000;
 
   private Training() {}

@@ -1,7 +1,7 @@
 package io.apexkv.cli.process;
 
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -12,8 +12,10 @@ import java.util.function.LongSupplier;
  * maximum heap.
  */
 public final class HeapTrimmer {
-  /** A full collection stops all threads, so a growing heap gets at most one in this time. */
-  private static final Duration INTERVAL = Duration.ofSeconds(30);
+  private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** A full collection stops all threads, so the next check waits this many times as long. */
+  private static final int INTERVAL_PER_PAUSE = 200;
 
   private static final AtomicBoolean IS_STARTED = new AtomicBoolean();
 
@@ -37,18 +39,21 @@ public final class HeapTrimmer {
   }
 
   private void run() {
+    long pauseNanos = 0;
     while (!Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(INTERVAL.toNanos());
+      LockSupport.parkNanos(Math.max(MIN_INTERVAL_NANOS, INTERVAL_PER_PAUSE * pauseNanos));
+      long beganNanos = System.nanoTime();
       check();
+      pauseNanos = System.nanoTime() - beganNanos;
     }
   }
 
-  /** The collection resizes the heap to its live objects, so those cause no further one. */
+  /** A collection resizes the heap to fit the live objects, so they trigger no second one. */
   void check() {
     if (committedBytes.getAsLong() > settledBytes) {
       collect.run();
-      settledBytes = committedBytes.getAsLong();
     }
+    settledBytes = committedBytes.getAsLong();
   }
 
   /** Other collectors reclaim the old generation by themselves. */

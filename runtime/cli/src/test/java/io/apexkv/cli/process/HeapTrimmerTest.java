@@ -30,6 +30,15 @@ class HeapTrimmerTest {
   }
 
   @Test
+  void growthCountsFromTheSizeThatAnotherCollectionHasLeft() {
+    committed = 100;
+    trimmer.check();
+    committed = 200;
+    trimmer.check();
+    assertEquals(1, collections);
+  }
+
+  @Test
   void liveObjectsCauseOneCollection() {
     committed = 600;
     needed = 900;
