@@ -6,6 +6,13 @@
 (* The leader's replica has the committed state. A deposed leader keeps its *)
 (* old state and read set, and still answers COLLECT. To lead again, it     *)
 (* applies the entries that it missed, or installs a snapshot.              *)
+\* Each value of Bug breaks one rule:
+\*  - NoBarrier (with four writes): Validation begins after all partitions are collected.
+\*  - ComparesValues (with four writes), ValidateIgnoresIntent, IgnoresExpiry: Any write, intent
+\*    or expiry invalidates a read set.
+\*  - SkipsReadIndex: Only a confirmed leader validates.
+\*  - IgnoresEpoch: A snapshot ends all read sets.
+\*  - IgnoresRound: A read set validates only the pages that it returned.
 EXTENDS Naturals
 CONSTANTS MaxWrites, MaxElections, Bug
 

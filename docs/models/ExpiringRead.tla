@@ -3,6 +3,9 @@
 (* expiries in one round, and validates the writes in the next. Each of two *)
 (* partitions has a key that expires, and one that is written. Leaders and  *)
 (* intents are as in CrossPartitionRead.tla, so they are left out.          *)
+\* Each value of Bug breaks one rule:
+\*  - NoLastRound, KeepsFirstExpiries: A wide read takes its expiries in a round between
+\*    collection and validation.
 EXTENDS Naturals
 CONSTANTS MaxWrites, Bug
 

@@ -20,6 +20,19 @@
 (*    learners that come or go.                                            *)
 (*  - Each replica without a vote is a learner, until it is dropped.       *)
 (***************************************************************************)
+\* Each value of Bug breaks one rule:
+\*  - JointCountsTheUnion: A joint configuration needs a majority of the old voters and a
+\*    majority of the new ones.
+\*  - NoJointStep: Votes change only through a joint configuration.
+\*  - ChangesBeforeCommit: A leader appends a configuration only when the one before is
+\*    committed, and an entry of its own term.
+\*  - SurvivesTruncation: A replica goes back to the configuration before, if the newest is
+\*    truncated.
+\*  - DroppedReplicaReturns: A dropped replica never returns under its id.
+\*  - OnlyVotersCampaign: A replica that lost its vote campaigns until it knows that this is
+\*    committed.
+\*  - LearnerRefusesToVote: A replica answers a candidate even if it has no vote in its own
+\*    configuration.
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS

@@ -5,6 +5,16 @@
 (* index into the committed history: it may lag, be stuck, or be ahead.     *)
 (* An expiring value stays stored until an entry deletes it. So expiry is a *)
 (* value that is due, and then a deletion.                                  *)
+\* Each value of Bug breaks one rule:
+\*  - PeerBehindRun, PeerAhead: The peer's index is between the run's flush and the applied
+\*    index.
+\*  - CompactionKeepsOldIndex: A compaction's output has the highest flush index of its inputs.
+\*  - RewriteKeepsOldIndexes: After a repair, older runs have the flush index of the repaired
+\*    run.
+\*  - NoTombstone: A key that the peer lacks gets a tombstone.
+\*  - PeerOmitsDueKeys: A page has the expired keys that no entry has deleted yet.
+\*  - EvictionIsForgotten: A key is absent if its tombstone was evicted after the peer's index.
+\*  - StaysEvictable: The tombstone of a key in a patched range is never evicted.
 EXTENDS Integers, Sequences
 
 CONSTANTS MaxLog, MaxRuns, Bug

@@ -2,6 +2,10 @@
 (* Progress of a reader beside writers, which all repeat forever. Each       *)
 (* partition has one key. Writers lock in ascending order, and queue. The    *)
 (* reader has had a conflict, so it holds its keys. There are no timeouts.   *)
+\* Each value of Bug breaks one rule:
+\*  - NoHolds, NeverYields, AlwaysYields: A read holds its keys, and yields only above an
+\*    intent.
+\*  - WaitsForLaterHolds: A delayed writer passes later holds.
 EXTENDS Naturals, Sequences
 CONSTANTS Bug
 

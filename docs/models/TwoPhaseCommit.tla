@@ -12,6 +12,21 @@
 (* Key "a" is in the coordinator's group. So an attempt may prepare only   *)
 (* "b", and then append FUSED: PREPARE, DECIDE and COMMIT in one entry.    *)
 (***************************************************************************)
+\* Each value of Bug breaks one rule:
+\*  - ReadIgnoresIntent, WriteIgnoresIntent, LockedKeyExpires: Nothing reads, changes or expires
+\*    a key that has an intent.
+\*  - IntentTimesOut: Only the coordinator ends an intent.
+\*  - PrepareIsResent: An attempt sends each PREPARE once.
+\*  - DecidesInLaterTerm: DECIDE is appended in the term in which its attempt began.
+\*  - ReleasesInDoubt: A leader releases nothing while its DECIDE may still commit.
+\*  - ResolvesWhileRunning, DeposedLeaderResolves, ResolvesFromAppliedState: RESOLVE is a log
+\*    entry, appended after the attempt has stopped.
+\*  - FusesBeforeVotes, FusesInLaterTerm: FUSED is appended after all other votes, in the term
+\*    in which its attempt began.
+\*  - FusedIgnoresIntent, FusedHasNoReceipt: FUSED respects locks as PREPARE does, and leaves a
+\*    receipt as COMMIT does.
+\*  - CompletesEarly: A decision stays until all participants have committed.
+\*  - RetryDecidesAgain: A command has at most one decision.
 EXTENDS Integers, Sequences
 
 CONSTANTS MaxAttempts, MaxTerm, MaxChanges, Bug
