@@ -87,10 +87,14 @@ final class Releases {
     client.when(
         answer,
         (result, error) -> {
-          boolean isFinal =
-              error == null
-                  || error instanceof FencedException
-                  || ErrorCause.CLOSED.matches(error.getMessage());
+          boolean isClosed = error != null && ErrorCause.CLOSED.matches(error.getMessage());
+          boolean isFinal = error == null || error instanceof FencedException || isClosed;
+          if (isClosed) {
+            ClientLog.warn(
+                "the client was closed before the release of a lock or lease was confirmed. It may"
+                    + " stay until its TTL expires",
+                null);
+          }
           boolean isUnanswered =
               !isFinal && (isTimeout(error) || error instanceof UnknownOutcomeException);
           if (isTimeout(error)) {

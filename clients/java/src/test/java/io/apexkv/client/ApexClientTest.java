@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.NodeMetrics;
+import io.apexkv.client.core.Transaction;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -49,6 +52,25 @@ class ApexClientTest {
       assertEquals(Optional.of("other"), client.get("k"));
       client.put("empty", "");
       assertEquals(Optional.of(""), client.get("empty"));
+    }
+  }
+
+  @Test
+  void aReleaseThatCloseAbandonsIsLogged() throws Exception {
+    CompletableFuture<String> warning = new CompletableFuture<>();
+    Logger log = Logger.getLogger("io.apexkv.client");
+    log.setFilter(
+        line -> line.getLevel().equals(Level.WARNING) && warning.complete(line.getMessage()));
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ApexClient client =
+            ApexClient.builder("127.0.0.1:" + silent.getLocalPort())
+                .timeout(Duration.ofMillis(100))
+                .build()) {
+      client.releaseAsync(() -> new Transaction().delete("lock"), Duration.ofHours(1)).join();
+      client.close();
+      assertTrue(warning.get().contains("until its TTL expires"), warning.get());
+    } finally {
+      log.setFilter(null);
     }
   }
 

@@ -29,6 +29,7 @@ import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.MetadataFiles;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.RemovalMarker;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.tls.PeerTlsIdentity;
 import io.apexkv.server.tls.ServerTls;
@@ -252,7 +253,10 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
             && isServing(state, awaitsLevel)) {
           return;
         }
-        keepWaiting("it knows no leader. Start a majority of the members.");
+        keepWaiting(
+            RemovalMarker.isIn(options.directory)
+                ? "it has left the cluster. Delete its directory to join again."
+                : "it knows no leader. Start a majority of the members.");
       } catch (ExecutionException failed) {
         if (failed.getCause() instanceof ApexNodeException halted) {
           throw halted;

@@ -238,6 +238,11 @@ class EmbeddedClusterTest {
     leaving.terminated().get();
     leaving.leave();
     assertEquals(Optional.of("kept"), nodes.getFirst().client().get("k"));
+
+    nodes.forEach(ApexNode::close); // nobody is left to tell it
+    var again = plainMember(2, "data").startTimeout(Duration.ofSeconds(3));
+    error = assertThrows(ApexNodeException.class, again::start).toString();
+    assertTrue(error.contains("has left the cluster"), error);
   }
 
   @Test

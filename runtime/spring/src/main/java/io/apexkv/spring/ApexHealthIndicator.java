@@ -28,17 +28,18 @@ final class ApexHealthIndicator extends AbstractHealthIndicator {
 
   @Override
   protected void doHealthCheck(Health.Builder health) {
-    ClusterDescription node = local == null ? client.describe() : client.describe(local.address());
-    long leaderless = node.groups().stream().filter(group -> group.leader() == 0).count();
+    ClusterDescription node =
+        local == null
+            ? NodeHealth.preferHealthy(client.describe(), client::describeAsync)
+            : client.describe(local.address());
     Optional<String> reason = local == null ? Optional.empty() : local.notReadyReason().get();
     reason.ifPresent(text -> health.withDetail("reason", text));
-    boolean isUp =
-        node.state() == ClusterDescription.State.SERVING && leaderless == 0 && reason.isEmpty();
+    boolean isUp = NodeHealth.isHealthy(node) && reason.isEmpty();
     health
         .status(isUp ? Status.UP : Status.DOWN)
         .withDetail("node", node.node())
         .withDetail("state", node.state())
         .withDetail("members", LocalNode.countMembers(local, node))
-        .withDetail("leaderlessPartitions", leaderless);
+        .withDetail("leaderlessPartitions", NodeHealth.leaderlessPartitions(node));
   }
 }

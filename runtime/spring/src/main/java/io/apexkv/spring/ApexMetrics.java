@@ -9,13 +9,14 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
 /** Micrometer meters of the cluster, and of the embedded node if there is one. */
 final class ApexMetrics implements MeterBinder {
-  /** The meters of one scrape share one request, and wait at most this long for it. */
+  /** The meters of one scrape share one description, and wait at most this long for a node. */
   private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ApexClient client;
@@ -35,10 +36,7 @@ final class ApexMetrics implements MeterBinder {
   public void bindTo(MeterRegistry registry) {
     Gauge.builder("apexkv.up", () -> describe().isPresent() ? 1 : 0).register(registry);
     gauge("apexkv.members", node -> LocalNode.countMembers(local, node)).register(registry);
-    gauge(
-            "apexkv.partitions.leaderless",
-            node -> node.groups().stream().filter(group -> group.leader() == 0).count())
-        .register(registry);
+    gauge("apexkv.partitions.leaderless", NodeHealth::leaderlessPartitions).register(registry);
     if (local != null) {
       gauge(
               "apexkv.node.leaderships",
@@ -73,13 +71,16 @@ final class ApexMetrics implements MeterBinder {
   private synchronized Optional<ClusterDescription> describe() {
     if (System.nanoTime() - expiryNanos >= 0) {
       cached =
-          client
-              .describeAsync(local == null ? null : local.address())
-              .orTimeout(CACHE_NANOS, TimeUnit.NANOSECONDS)
+          ask(local == null ? null : local.address())
               .handle((node, error) -> Optional.ofNullable(node))
-              .join();
+              .join()
+              .map(node -> local == null ? NodeHealth.preferHealthy(node, this::ask) : node);
       expiryNanos = System.nanoTime() + CACHE_NANOS;
     }
     return cached;
+  }
+
+  private CompletableFuture<ClusterDescription> ask(@Nullable String address) {
+    return client.describeAsync(address).orTimeout(CACHE_NANOS, TimeUnit.NANOSECONDS);
   }
 }

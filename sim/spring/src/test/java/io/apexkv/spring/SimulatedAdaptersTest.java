@@ -1,5 +1,7 @@
 package io.apexkv.spring;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -103,6 +105,22 @@ class SimulatedAdaptersTest {
     order.unlock();
     assertTrue(Thread.interrupted());
     assertFreeAfterHealing(cluster);
+  }
+
+  @ApexTest
+  @LatestLevel
+  void anIsolatedNodeDoesNotSpeakForTheCluster(ApexClient client, SimulatedCluster cluster) {
+    client.put("k", "v");
+    String address = client.describe().addressOf(3);
+    cluster.partition(3);
+    cluster.advance(Duration.ofSeconds(10));
+    var isolated = client.describe(address);
+    assertFalse(NodeHealth.isHealthy(isolated));
+    assertTrue(NodeHealth.isHealthy(NodeHealth.preferHealthy(isolated, client::describeAsync)));
+
+    cluster.kill(1);
+    cluster.advance(Duration.ofSeconds(10));
+    assertEquals(isolated, NodeHealth.preferHealthy(isolated, client::describeAsync));
   }
 
   /** Otherwise a seed would not repeat, because the length of a pause depends on the TTL. */

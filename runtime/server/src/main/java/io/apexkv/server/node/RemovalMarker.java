@@ -6,7 +6,8 @@ import java.nio.file.Path;
 
 /**
  * The empty marker file {@code left}: peers have reported that this server was removed. Its own
- * cluster map can't show that, because map updates stop before the removal. Only tools read it.
+ * cluster map can't show that, because map updates stop before the removal. It never prevents a
+ * start.
  */
 public final class RemovalMarker {
 
