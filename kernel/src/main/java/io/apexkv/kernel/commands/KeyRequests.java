@@ -298,9 +298,7 @@ public final class KeyRequests implements CommandHandler {
     } else if (!answers.refuses(request, transaction.bound(group.state().engine(), true))
         && !answers.refuses(
             request,
-            group
-                .newSessions()
-                .resultsRejectionReason(session, number, lowest, transaction.resultsBound()))) {
+            group.resultQuota().admit(session, number, lowest, transaction.resultsBound()))) {
       propose(frame, entry, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth).andSession(sessionBytes));
     }

@@ -182,8 +182,8 @@ public final class RevisionRequests implements CommandHandler {
     return session == 0
         ? null
         : group
-            .newSessions()
-            .resultsRejectionReason(
+            .resultQuota()
+            .admit(
                 session,
                 LogEntry.number(head, 0),
                 LogEntry.lowestUnanswered(head, 0),

@@ -159,10 +159,7 @@ public final class TxnStepRequests implements CommandHandler {
     growth.andSession(group.state().sessions().growthBytes(session, number, lowest));
     return session == 0
         || !answers.refuses(
-            request,
-            group
-                .newSessions()
-                .resultsRejectionReason(session, number, lowest, decision.resultBytes()));
+            request, group.resultQuota().admit(session, number, lowest, decision.resultBytes()));
   }
 
   private boolean append(Request request, GroupService group, MemoryDemand demand) {

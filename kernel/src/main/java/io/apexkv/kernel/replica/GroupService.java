@@ -15,6 +15,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
   private final Applier applier;
   private final ProposalGate gate;
   private final NewSessions newSessions;
+  private final ResultQuota resultQuota;
   private final GroupWrites writes;
   private final GroupReads reads;
   private final ExpiryTicks ticks;
@@ -29,6 +30,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
       Applier applier,
       ProposalGate gate,
       NewSessions newSessions,
+      ResultQuota resultQuota,
       GroupWrites writes,
       GroupReads reads,
       ExpiryTicks ticks,
@@ -37,6 +39,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
     this.applier = applier;
     this.gate = gate;
     this.newSessions = newSessions;
+    this.resultQuota = resultQuota;
     this.writes = writes;
     this.reads = reads;
     this.ticks = ticks;
@@ -86,6 +89,10 @@ public final class GroupService implements ApplyScheduler.Hosted {
 
   public NewSessions newSessions() {
     return newSessions;
+  }
+
+  public ResultQuota resultQuota() {
+    return resultQuota;
   }
 
   public GroupWrites writes() {

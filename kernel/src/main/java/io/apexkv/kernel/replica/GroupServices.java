@@ -108,6 +108,7 @@ public final class GroupServices {
     Applier applier = appliers.create(raft, machine);
     ProposalGate gate = gates.of(raft, () -> machine.dueMillis() != Items.NEVER);
     NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);
+    ResultQuota quota = new ResultQuota(config, clock, raft, sessions, slabs, gate);
     ExpiryTicks ticks = new ExpiryTicks(clock, traces, raft, machine, gate, appliers.timers());
     GroupWrites writes =
         new GroupWrites(
@@ -132,7 +133,8 @@ public final class GroupServices {
             admission,
             answers);
     GroupService group =
-        new GroupService(applier, gate, newSessions, writes, ofGroup, ticks, history, rerouter);
+        new GroupService(
+            applier, gate, newSessions, quota, writes, ofGroup, ticks, history, rerouter);
     contents.onReady(group::ready);
     services.put(number, group);
     appliers.add(applier, group);

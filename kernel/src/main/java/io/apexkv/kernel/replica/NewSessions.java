@@ -42,11 +42,6 @@ public final class NewSessions {
 
   private static final int MIN_RATE = 8;
 
-  /** One caller's unconfirmed results use at most the memory divided by this. */
-  private static final int RESULTS_DIVISOR = 8;
-
-  private static final int SHORT_RESULTS_BYTES = 2048;
-
   private final Group raft;
   private final SessionTable sessions;
   private final Config config;
@@ -102,28 +97,6 @@ public final class NewSessions {
     return id != 0
         && Principal.isQuotaReached(share, sessions.size() + coming, free)
         && Principal.isQuotaReached(share, sessions.sessionsOf(share) + coming, free);
-  }
-
-  /**
-   * Why a transaction's results can't be cached; null if they can. Even over quota, a client may
-   * keep one short result per session, so it can always confirm earlier results.
-   */
-  public @Nullable String resultsRejectionReason(
-      long session, long number, long lowestUnanswered, int resultsBytes) {
-    int share = Principal.quotaKeyOf(session);
-    long maxBytes =
-        Math.max(slabs.mostBytes() / RESULTS_DIVISOR, 2L * config.limits().maxValueBytes());
-    long excessBytes = sessions.keptResults().bytesOf(share) - maxBytes;
-    boolean mayKeep =
-        excessBytes < 0
-            || !Principal.isBounded(share)
-            || (number == lowestUnanswered && resultsBytes <= SHORT_RESULTS_BYTES)
-            || sessions.keptBytesBelow(session, lowestUnanswered) > excessBytes;
-    return mayKeep
-        ? null
-        : "BUSY: the sessions of this caller keep over "
-            + maxBytes
-            + " bytes of results; confirm them, or read without a session";
   }
 
   private boolean hasMemory() {

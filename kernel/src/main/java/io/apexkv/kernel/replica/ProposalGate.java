@@ -193,8 +193,8 @@ public final class ProposalGate {
   }
 
   /**
-   * Appends a tick or a CHECK. It needs log space like a deletion, and must not prolong a
-   * leadership transfer.
+   * Appends a tick, a CHECK or an eviction. It needs log space like a deletion, and must not
+   * prolong a leadership transfer.
    */
   public boolean appendTick(Proposal tick) {
     return life.isServing()

@@ -142,6 +142,10 @@ public final class KeptResults {
     return slabs.buffer(slot).getLong(Records.offset(slot));
   }
 
+  long resultBytes() {
+    return resultBytes;
+  }
+
   /** Bytes of all slots in a snapshot. */
   long savedBytes() {
     return slots * SavedSession.FIXED_BYTES + resultBytes;

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.store.Records;
 import io.apexkv.kernel.store.Slabs;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -121,6 +122,29 @@ public final class SessionTable {
   /** The bytes of a session's results that a command with this lowest number would confirm. */
   public long keptBytesBelow(long id, long lowestUnanswered) {
     return find(id) ? results.bytesBelow(row, lowestUnanswered) : 0;
+  }
+
+  /** The bytes of all cached results. */
+  public long resultBytes() {
+    return results.resultBytes();
+  }
+
+  /** The idle sessions of a quota key that cache over {@code minBytes}, the longest idle first. */
+  public List<Long> idleWithResults(
+      int quotaKey, int minBytes, long timeToLiveMillis, long atMillis) {
+    List<Long> ids = new ArrayList<>();
+    SessionRow each = new SessionRow();
+    for (long at = worked.oldest(); at != Records.NONE; at = each.newer()) {
+      each.pointAt(records, at);
+      if (atMillis - each.usedMillis() <= timeToLiveMillis / WORKED_PARTS) {
+        break;
+      }
+      if (Principal.quotaKeyOf(each.id()) == quotaKey
+          && results.bytesBelow(each, Long.MAX_VALUE) > minBytes) {
+        ids.add(each.id());
+      }
+    }
+    return ids;
   }
 
   /** Lets log time pass: ends the sessions whose time to live is over. */

@@ -218,31 +218,4 @@ final class UsersTest {
     other.send(ClientCommand.FETCH_SNAPSHOT, piece);
     assertEquals(ClientAnswer.PIECE, ClientFrame.command(other.frame(), 0));
   }
-
-  private static String readUnconfirmed(MiniClient client, long session, long number, long lowest) {
-    MiniTransaction.send(client, session, number, lowest, "GET big; PUT n 1");
-    return MiniClient.text(client.frame());
-  }
-
-  @Test
-  void oneCallerKeepsOnlyItsShareOfResults() {
-    cluster.raiseLevel(ClusterLevel.TWO);
-    MiniClient greedy = at(1);
-    greedy.write("big", "v".repeat(8000));
-    String results = "0x" + Integer.toHexString(ClientAnswer.RESULTS);
-    String answer = results;
-    long session = 0;
-    long number = 0;
-    for (int sent = 0; answer.equals(results); sent++) {
-      number = sent % 16 + 1L;
-      if (number == 1) {
-        greedy = at(1);
-        session = greedy.newSession();
-      }
-      answer = readUnconfirmed(greedy, session, number, 1);
-    }
-    assertBegins("BUSY: the sessions of this caller keep", answer);
-    MiniClient other = at(2);
-    assertEquals(results, readUnconfirmed(other, other.newSession(), 1, 1));
-  }
 }
