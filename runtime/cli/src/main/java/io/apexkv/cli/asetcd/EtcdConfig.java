@@ -9,6 +9,7 @@ import io.apexkv.etcd.NodeEndpoint;
 import io.apexkv.etcd.gateway.PortPolicy;
 import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.server.tls.ServerTls;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -147,7 +148,7 @@ final class EtcdConfig {
                 flags.get("auto-compaction-retention", AutoCompactionFlags.DEFAULT.amount()))
             .retention(),
         maxRequestBytes(),
-        flags.number("max-txn-ops", EtcdServices.DEFAULT_MAX_TXN_OPS),
+        maxTxnOps(),
         EtcdAuthFlags.of(flags),
         /* ownsCluster= */ true);
   }
@@ -158,6 +159,14 @@ final class EtcdConfig {
       flags.ignore("max-request-bytes", "the limit stays at 1.5 MiB");
     }
     return Math.min(bytes, EtcdServices.MAX_REQUEST_BYTES);
+  }
+
+  private int maxTxnOps() {
+    int operations = flags.number("max-txn-ops", EtcdServices.DEFAULT_MAX_TXN_OPS);
+    if (operations >= RevisionRequest.MAX_LEVEL_3_STEPS) {
+      flags.ignore("max-txn-ops", "a whole Txn has at most 8,192 steps");
+    }
+    return operations;
   }
 
   private PortPolicy policyOf(String flag) {

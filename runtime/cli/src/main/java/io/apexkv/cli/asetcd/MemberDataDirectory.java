@@ -8,6 +8,7 @@ import io.apexkv.etcd.member.MemberJoin;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.ChecksummedTextFile;
+import io.apexkv.server.disk.DirectoryPermissions;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.node.JoinFiles;
@@ -46,6 +47,9 @@ final class MemberDataDirectory {
   List<String> prepare() throws IOException {
     requireNoOtherData();
     Path data = data();
+    if (Files.isDirectory(data)) {
+      DirectoryPermissions.denyOthers(data); // release 0.2.0 left it open
+    }
     Path founders = founders();
     List<String> arguments = new ArrayList<>(List.of("--data-dir=" + data));
     boolean hasEtcdFiles = Files.exists(config.directory().resolve("member"));

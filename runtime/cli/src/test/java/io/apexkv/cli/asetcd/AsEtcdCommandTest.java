@@ -88,6 +88,13 @@ class AsEtcdCommandTest {
   }
 
   @Test
+  void aTxnLimitThatCannotBeReachedIsReported() {
+    EtcdFlags flags = new EtcdFlags(List.of("--max-txn-ops=20000"), Map.of());
+    var _ = new EtcdConfig(flags).endpoint();
+    assertEquals(Set.of("--max-txn-ops (a whole Txn has at most 8,192 steps)"), flags.ignored());
+  }
+
+  @Test
   void aFileReplacesAllFlags() throws IOException {
     EtcdFlags flags =
         ofFile(

@@ -46,6 +46,14 @@ public record MemberAdmin(LocalMember local) {
   private String validUrl(List<String> peerUrls) {
     String scheme = local.settings().scheme();
     String url = peerUrls.size() == 1 ? peerUrls.getFirst() : "";
+    if (url.matches("https?://.+") && !url.startsWith(scheme)) {
+      throw Status.INVALID_ARGUMENT
+          .withDescription(
+              "apexkv: all peer URLs begin with "
+                  + scheme
+                  + ". To change that, restart all members together with their new URLs")
+          .asRuntimeException();
+    }
     if (!url.matches(scheme + "[\\w.:\\[\\]-]{3,255}")
         || Address.problem(url.substring(scheme.length())) != null) {
       throw MemberTable.error(Status.INVALID_ARGUMENT, "given member URLs are invalid");

@@ -168,7 +168,8 @@ final class EtcdCall<R> {
       String problem =
           "the call needs over "
               + limit
-              + " bytes; read with a limit, or raise the endpoint's --call-memory";
+              + " bytes; read with a limit, or raise the endpoint's heap (APEX_JAVA_OPTS=-Xmx8g)"
+              + " and any --call-memory";
       LOG.warn("a call is refused: {}", problem);
       refuseIf(Status.RESOURCE_EXHAUSTED.withDescription("apexkv: " + problem));
     }

@@ -42,7 +42,7 @@ final class LoginService {
   private static final int MAX_CACHED = 4096;
 
   private final Executor worker;
-  private final Executor writer;
+  private final UserChangeBatcher userChanges;
   private final Semaphore pending = new Semaphore(MAX_PENDING);
 
   /** Derived tokens, right or wrong, by a digest of the attempt. The most recent comes last. */
@@ -63,7 +63,8 @@ final class LoginService {
     this.served = served;
     this.link = link;
     worker = served.scheduler.newWorker("etcd-login");
-    writer = served.scheduler.newWorker("etcd-tokens");
+    Executor writer = served.scheduler.newWorker("etcd-tokens");
+    userChanges = new UserChangeBatcher(change -> link.changeUsers(change, writer));
   }
 
   /** A password's hash, and the digest of its token. This is slow. */
@@ -189,7 +190,8 @@ final class LoginService {
                   user.withSecrets(
                       Stream.concat(user.secrets().stream(), added.stream()).toList()));
         };
-    return link.changeUsers(change, writer)
+    return userChanges
+        .add(change)
         .thenAccept(isDone -> EtcdErrors.require(isDone, EtcdErrors.TIMEOUT));
   }
 }

@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import io.apexkv.server.disk.DirectoryLock;
+import io.apexkv.server.disk.DirectoryPermissions;
 import io.apexkv.server.disk.DiskMode;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.disk.FileWrites;
@@ -83,7 +84,7 @@ public final class DataDirectory implements Closeable {
   public static void format(Path path, Superblock first, FirstFiles files) throws StartRefused {
     makeDirectory(path);
     try {
-      refuseUnlessEmpty(path, Set.of());
+      claimEmpty(path, Set.of());
       files.write();
       FileWrites.syncDirectory(path);
       writeSuperblock(path.resolve(FileNames.of(Superblock.FILE)), first);
@@ -135,7 +136,8 @@ public final class DataDirectory implements Closeable {
     }
   }
 
-  static void refuseUnlessEmpty(Path path, Set<String> allowed) throws IOException, StartRefused {
+  /** Requires an empty directory, and closes it to other users. */
+  static void claimEmpty(Path path, Set<String> allowed) throws IOException, StartRefused {
     if (SuperblockPaths.existIn(path) && !allowed.contains(FileNames.of(Superblock.FILE))) {
       Superblock found = SuperblockPaths.read(path).newest();
       String owner = found == null ? "" : ", for " + owner(found);
@@ -149,6 +151,7 @@ public final class DataDirectory implements Closeable {
           "'" + path + "' is not empty: it holds '" + other.get() + "'.",
           "Give an empty directory, or a path that does not exist yet.");
     }
+    DirectoryPermissions.denyOthers(path);
   }
 
   /** A name in a directory that is not allowed. A new ext4 volume has lost+found, and is empty. */

@@ -54,7 +54,7 @@ public final class FoundingFile implements Closeable {
     DataDirectory.makeDirectory(directory);
     DirectoryLock lock = DataDirectory.lockToFormat(directory);
     try {
-      DataDirectory.refuseUnlessEmpty(directory, allowed(directory));
+      DataDirectory.claimEmpty(directory, allowed(directory));
       return new FoundingFile(directory, lock);
     } catch (StartRefused | IOException failed) {
       lock.close();

@@ -64,7 +64,7 @@ public final class JoinFiles implements Closeable {
   }
 
   private static void refuseOtherFiles(Path directory) throws StartRefused, IOException {
-    DataDirectory.refuseUnlessEmpty(
+    DataDirectory.claimEmpty(
         directory,
         isInterrupted(directory) ? Set.of(LOCK, JOINING, SERVERS, SUPERBLOCK) : Set.of(LOCK));
   }
