@@ -17,10 +17,15 @@ final class HistoryAssembler {
   private final ProcessNumbering processes;
   private Optional<Model> model;
 
+  /** Whether only {@code get} and {@code put} have chosen the model, which fit both. */
+  private boolean isGuessed;
+
+  private boolean hasReadNoValue;
+
   /** An operation under way, and how it began. */
   private record Open(int operation, int line, HistoryEvent invocation) {}
 
-  /** With a model, all operations must be its own; without one, the first operation decides. */
+  /** With a model, all operations must be its own; without one, the operations decide. */
   HistoryAssembler(Optional<Model> model, ProcessNumbering processes) {
     this.processes = processes;
     this.model = model;
@@ -28,8 +33,7 @@ final class HistoryAssembler {
 
   /** Takes the event of line {@code line}, counted from 1. */
   void add(int line, HistoryEvent event) throws MalformedLineException {
-    Model required = model.orElseGet(event::modelByVocabulary);
-    model = Optional.of(required);
+    Model required = chooseModel(event);
     if (!required.has(event.action())) {
       throw new MalformedLineException(
           "operation '" + event.function() + "'",
@@ -56,6 +60,18 @@ final class HistoryAssembler {
     }
   }
 
+  private Model chooseModel(HistoryEvent event) {
+    if (model.isEmpty()) {
+      model = Optional.of(event.modelByVocabulary());
+      isGuessed = event.modelByVocabulary() == Model.KV;
+    }
+    if (isGuessed && event.action() != Action.READ && event.action() != Action.WRITE) {
+      model = Optional.of(event.modelByVocabulary());
+      isGuessed = false;
+    }
+    return model.orElseThrow();
+  }
+
   /**
    * A line that stands there twice would leave an operation open for ever that was answered: a
    * write that may take effect late explains every stale read.
@@ -73,9 +89,9 @@ final class HistoryAssembler {
     return builder.build();
   }
 
-  /** The model given, or that of the first operation. */
+  /** The model given, or that of the operations. Only a register can have no value. */
   Model model() {
-    return model.orElse(Model.REGISTER);
+    return isGuessed && hasReadNoValue ? Model.REGISTER : model.orElse(Model.REGISTER);
   }
 
   private int invoke(int process, HistoryEvent event) throws MalformedLineException {
@@ -108,6 +124,7 @@ final class HistoryAssembler {
             || event.payload() instanceof Payload.Absent)) {
           throw new MalformedLineException(show(event.payload()), "the value read, or nil");
         }
+        hasReadNoValue |= event.payload() instanceof Payload.Absent;
         builder.okRead(operation, id(event.payload()));
       }
       case CAS -> builder.okCas(operation, event.observation() == Observation.YES);

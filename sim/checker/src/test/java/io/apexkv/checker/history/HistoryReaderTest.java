@@ -157,6 +157,27 @@ class HistoryReaderTest {
     assertEquals(Model.REGISTER, HistoryReader.of(maps).read(Optional.of(Model.REGISTER)).model());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '\0',
+      textBlock =
+          """
+          ""  | :put :value "a"     | KV
+          nil | :put :value "a"     | REGISTER
+          nil | :append :value "a"  | KV
+          "a" | :cas :value ["a" "b"] | REGISTER
+          """)
+  void getAndPutLeaveTheModelOpen(String value, String next, Model expected) throws Exception {
+    String history =
+        """
+        {:process 0, :type :invoke, :f :get, :key "0", :value nil}
+        {:process 0, :type :ok, :f :get, :key "0", :value %s}
+        {:process 0, :type :invoke, :key "0", :f %s}
+        """;
+    assertEquals(expected, read(history.formatted(value, next)).model());
+  }
+
   private static RecordedHistory read(String text) throws UnreadableHistoryException {
     return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8)).read(Optional.empty());
   }

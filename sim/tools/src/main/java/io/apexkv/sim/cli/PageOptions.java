@@ -74,6 +74,8 @@ final class PageOptions {
     Recorded result = run.run(wanted, new MutantCompiler(Sources.packaged()), off, replay);
     boolean passed = result.failedCheck().isEmpty() && !result.undecided();
     if (result.failedCheck().isEmpty()) {
+      out.println(
+          "only the mutant's own check has judged. To run all checks, see 'apex mutants --emit'.");
       out.println("verdict: " + (passed ? "passed" : "unknown"));
     } else {
       out.println("FAILED " + name + ", check " + result.failedCheck());

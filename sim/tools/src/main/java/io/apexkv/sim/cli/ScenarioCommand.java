@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.Paragraph;
 import io.apexkv.sim.mutants.MutantRecording;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
@@ -116,6 +117,7 @@ public final class ScenarioCommand implements Callable<Integer> {
       line.getOut().flush();
       return ALL_GOOD;
     }
+    all.forEach(one -> warnOfLateFaults(line, one));
     if (page.isPageWanted() || page.isMutantWanted()) {
       requireOne(line, all);
     }
@@ -123,6 +125,14 @@ public final class ScenarioCommand implements Callable<Integer> {
       return runMutant(line, all.getFirst(), off) ? ALL_GOOD : SOME_BAD;
     }
     return runAll(line, all, off) ? ALL_GOOD : SOME_BAD;
+  }
+
+  private static void warnOfLateFaults(CommandLine line, ChosenScenario one) {
+    if (!one.scenario().plan().lateFaults().isEmpty()) {
+      Paragraph.warn(
+          line.getErr(),
+          one.name() + " has faults that begin too late to be injected. Raise its 'safety'.");
+    }
   }
 
   /** A page shows a plan, in which all is recorded; a script has a trace. */

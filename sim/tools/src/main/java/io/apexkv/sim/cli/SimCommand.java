@@ -83,7 +83,7 @@ import picocli.CommandLine.Spec;
       "                               if it fails: finds a small plan that still fails",
       "  ./apex scenario seed-42.scenario",
       "                               runs that plan",
-      "  ./apex sim --seed 1 --mutant 27 --html 1.html",
+      "  ./apex sim --seed 1 --mutant 10 --html 1.html",
       "                               a seed that finds a planted bug, as a page"
     })
 public final class SimCommand implements Callable<Integer> {

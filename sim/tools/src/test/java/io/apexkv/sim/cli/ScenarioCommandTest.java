@@ -184,8 +184,7 @@ final class ScenarioCommandTest {
         "figure-7-logs --mutant 27 --json|found --json with --mutant, expected one of them",
         "figure-7-logs --mutant 27 --update|found --update with --mutant, expected one of them",
         "--update --without-check linearizable|found --update with --without-check",
-        "--without-check luck|found --without-check luck, expected one of authorized,"
-            + " bank-total, canonical-history,",
+        "--without-check luck|found --without-check luck, expected one of audit, authorized,",
         "--mutant 27|scenarios with --mutant, expected one",
         "figure-7-logs --mutant nobody|found mutant 'nobody', which is unknown",
         "everything-at-once split-vote --html x.html|found 2 scenarios with --html, expected one",
@@ -211,6 +210,12 @@ final class ScenarioCommandTest {
   }
 
   @Test
+  void aFaultAfterTheSafetyPhaseIsReported() throws IOException {
+    run(file("# Late.\nsafety 100ms\nliveness 0s\nfault power-loss on all from 6s until 7s\n"));
+    assertTrue(err.toString().contains("'safety'"), err::toString);
+  }
+
+  @Test
   void aPlanOnAMutantFailsByItsOwnCheckAndBecomesAPage() throws IOException {
     String file =
         file("# Commits come before syncs.\ndisk 2ms spread 10us\nsafety 2s\nliveness 0s\n");
@@ -230,6 +235,7 @@ final class ScenarioCommandTest {
     String failed = "FAILED scenario time-is-sampled-after-the-bytes, check linearizable\n  ";
     assertTrue(out.toString().contains(failed), out::toString);
     assertEquals(ScenarioCommand.ALL_GOOD, run("rolling-restart", "--mutant", "31"));
+    assertTrue(out.toString().contains("only the mutant's own check"), out::toString);
     assertTrue(out.toString().endsWith("verdict: passed\n"), out::toString);
   }
 

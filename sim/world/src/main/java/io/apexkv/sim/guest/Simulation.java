@@ -289,7 +289,7 @@ public final class Simulation<M, G extends Guest<M>> {
   private static Passed plus(Passed sum, GuestRun<?, ?> run, RunResult result) {
     return new Passed(
         sum.runs + 1,
-        sum.faults + result.plan().faults().size(),
+        sum.faults + result.plan().faults().size() - result.plan().lateFaults().size(),
         sum.events + result.events(),
         sum.answers + run.answers(),
         sum.successes + run.successes(),

@@ -127,6 +127,11 @@ public record Plan(
         enoughServiceNanos);
   }
 
+  /** The faults that are never injected, because the safety phase ends before them. */
+  public List<Fault> lateFaults() {
+    return faults.stream().filter(fault -> fault.atNanos() >= safetyNanos).toList();
+  }
+
   /** The same plan with other faults, for tests and shrinking. */
   public Plan withFaults(List<Fault> others) {
     return with(shapes, enabled, others, safetyNanos, livenessNanos, core, strikes);

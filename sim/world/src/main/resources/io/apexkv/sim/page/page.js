@@ -177,7 +177,8 @@ function writeHeader() {
   const verdict = (data.story || []).find(sentence => sentence[1] === 'verdict');
   const last = verdict ? verdict[4] : data.message;
   const off = [...data.replay.matchAll(/--without-check (\S+)/g)].map(match => match[1]).join(', ');
-  const allPassed = off === '' ? 'Every check passed.' : `These checks were off: ${off}. All others passed.`;
+  const others = / --mutant /.test(data.replay) ? ['The mutant\'s own check passed, and no other has judged.', 'No other has failed.'] : ['Every check passed.', 'All others passed.'];
+  const allPassed = off === '' ? others[0] : `These checks were off: ${off}. ${others[1]}`;
   byId('message').textContent = failed ? last : data.verdict === 'passed' ? (isRun ? allPassed : 'Linearizable.') : 'Unknown: the checker gave up.';
   byId('note').textContent = data.note;
   byId('note').hidden = data.note === '';
