@@ -163,7 +163,9 @@ sealed interface BootstrapStep {
                         + " 'apex server replace %1$d --servers %2$s'; then this node joins under a"
                         + " new id.")
                     .formatted(row.id(), through)
-                + (newest.mapLeader() == 0 ? AFTER_RESTORE : ""));
+                + (newest.mapLeader() == 0
+                    ? " If a majority is lost, run 'apex refound'." + AFTER_RESTORE
+                    : ""));
       }
     }
     if (!isPositional) {

@@ -125,9 +125,12 @@ public final class RefoundCommand extends RecoveryCommand {
     }
     refuseLostMap(stuck.getFirst());
     stuck.forEach(said -> said.salvager(map).ifPresent(id -> salvagers.put(said.group(), id)));
+    List<String> risks =
+        RefoundRisks.of(stuck.getFirst().group() == ClusterMap.GROUP, map.keyspaces().rows(), lost);
     if (!acceptsLoss || !isNamed(map)) {
       List<String> warning = warning(stuck, map, canJump(census));
       warning.addAll(lostRanges(census));
+      warning.addAll(risks);
       say(facts(stuck, map), warning);
       String option =
           lost.isEmpty()
@@ -180,6 +183,7 @@ public final class RefoundCommand extends RecoveryCommand {
             : "Every group has a leader again. The cluster has fewer copies than before. "
                 + howToAddServer());
     result.addAll(salvaged.sentences());
+    result.addAll(risks);
     if (stuck.getLast().group() != ClusterMap.GROUP) {
       result.addAll(tornTransactionWarning(map));
     }
@@ -297,7 +301,8 @@ public final class RefoundCommand extends RecoveryCommand {
               + ". If you can start one of them again, do that instead: it loses nothing.");
     }
     if (partitions.isEmpty()) {
-      sentences.add("Only group 0, the cluster's map, has lost its majority. No key is lost.");
+      sentences.add(
+          "Only group 0, the cluster's map, has lost its majority. No linearizable key is lost.");
     } else {
       sentences.add(
           "Without a majority: "

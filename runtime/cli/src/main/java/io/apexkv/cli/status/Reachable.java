@@ -62,6 +62,10 @@ public final class Reachable {
     List<String> answering = view.answering();
     if (answering.isEmpty()) {
       refuseOthers(files, view, where);
+      ConnectionErrors.requireNoRefusal(
+          view.nodes().stream().map(NodeView::address).toList(),
+          view.nodes().stream().map(NodeView::answer).toList(),
+          CANNOT_CONNECT);
       throw new UserMistake(
           CANNOT_CONNECT,
           "no node of the local cluster answers.",

@@ -106,7 +106,8 @@ abstract class AuthSubcommand extends ClusterCommand {
           throw new UserMistake(
               "the user 'default' must keep its permissions, because "
                   + server
-                  + " does not say that it requires TLS of servers. So anybody could pose as one.",
+                  + " is down, or does not require TLS of servers. Without TLS, anybody could pose"
+                  + " as one.",
               "Run all nodes with --peer-tls require; see docs/guides/tls.md. Nothing was"
                   + " changed.");
         }

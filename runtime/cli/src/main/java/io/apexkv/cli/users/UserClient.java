@@ -165,8 +165,8 @@ public final class UserClient {
       if (servers == null) {
         servers = listServers(); // before the change, which may revoke the caller's permissions
       }
-      UserTable next = sent.contains(last.table()) ? last.table() : change.apply(last.table());
-      if (next.equals(last.table())) {
+      UserTable next = sent.contains(last.table()) ? last.table() : change.apply(baseOf(last));
+      if (next.equals(last.table()) && !isMissing(last)) {
         return lagging(servers, last.version());
       }
       sent.add(next);
@@ -176,6 +176,17 @@ public final class UserClient {
       }
       retries.accept(error);
     }
+  }
+
+  /** A node that had users and now has no table admits nobody. A change must not open it. */
+  static UserTable baseOf(UserReport last) {
+    UserTable table = last.table();
+    return isMissing(last) ? table.with(table.users().getFirst().withRoles(List.of())) : table;
+  }
+
+  /** A node reports this while it replays its log, and after a refounding has lost the table. */
+  private static boolean isMissing(UserReport report) {
+    return report.version() == 0 && !report.isKept();
   }
 
   /** Sends a change. Returns why it may not have taken effect; empty on success. */

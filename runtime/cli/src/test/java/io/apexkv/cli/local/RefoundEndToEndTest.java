@@ -47,7 +47,7 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     apex("restart", "1");
 
     apex("explain").said("there is no answer from servers 2 and 3");
-    apex("refound").said("Partition 1 keeps the log of server 1");
+    apex("refound").said("Partition 1 keeps the log of server 1").said("a removed user may return");
     apex("refound", "--accept-loss").said("nothing was changed");
     apex("refound", "--lost", "2", "--accept-loss").said("nothing was changed");
     apex("refound", "--lost", "2,3", "--accept-loss").said("Every group has a leader again");

@@ -1,0 +1,44 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.kernel.map.Keyspace;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What {@code refound} may lose besides the writes of Raft partitions. */
+final class RefoundRisks {
+  private RefoundRisks() {}
+
+  /**
+   * @param refoundsMap whether group 0, which also stores the users, has lost its majority
+   * @param keyspaces the quorum keyspaces, as placed before the servers are removed
+   */
+  static List<String> of(boolean refoundsMap, List<Keyspace> keyspaces, List<Integer> lost) {
+    List<String> sentences = new ArrayList<>();
+    if (refoundsMap) {
+      sentences.add(
+          "Users, permissions and keyspaces may roll back: a removed user may return, and anonymous"
+              + " clients may regain access. Keep clients away until you have checked 'apex user"
+              + " list' and 'apex keyspace list'. If all users are lost, only the cluster key is"
+              + " admitted until 'apex user add'.");
+    }
+    for (Keyspace keyspace : keyspaces) {
+      long atRisk = 0;
+      long emptied = 0;
+      for (List<Integer> replicas : keyspace.copies()) {
+        long gone = replicas.stream().filter(lost::contains).count();
+        atRisk += gone >= Math.min(keyspace.settings().write(), replicas.size()) ? 1 : 0;
+        emptied += gone == replicas.size() ? 1 : 0;
+      }
+      if (atRisk > 0) {
+        sentences.add(
+            "The quorum keyspace '%s' may lose writes in %d of its %d partitions.%s"
+                .formatted(
+                    keyspace.name(),
+                    atRisk,
+                    Keyspace.PARTITIONS,
+                    emptied == 0 ? "" : " ALL keys are lost in " + emptied + " of them."));
+      }
+    }
+    return sentences;
+  }
+}
