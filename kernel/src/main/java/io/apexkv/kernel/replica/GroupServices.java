@@ -108,7 +108,7 @@ public final class GroupServices {
     Applier applier = appliers.create(raft, machine);
     ProposalGate gate = gates.of(raft, () -> machine.dueMillis() != Items.NEVER);
     NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);
-    ResultQuota quota = new ResultQuota(config, clock, raft, sessions, slabs, gate);
+    ResultQuota quota = new ResultQuota(config, clock, traces, raft, sessions, slabs, gate);
     ExpiryTicks ticks = new ExpiryTicks(clock, traces, raft, machine, gate, appliers.timers());
     GroupWrites writes =
         new GroupWrites(

@@ -3,6 +3,8 @@ package io.apexkv.kernel.replica;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.log.Proposal;
@@ -32,6 +34,7 @@ public final class ResultQuota {
 
   private final Config config;
   private final KernelClock clock;
+  private final TraceQueue traces;
   private final Group raft;
   private final SessionTable sessions;
   private final Slabs slabs;
@@ -41,12 +44,14 @@ public final class ResultQuota {
   ResultQuota(
       Config config,
       KernelClock clock,
+      TraceQueue traces,
       Group raft,
       SessionTable sessions,
       Slabs slabs,
       ProposalGate gate) {
     this.config = config;
     this.clock = clock;
+    this.traces = traces;
     this.raft = raft;
     this.sessions = sessions;
     this.slabs = slabs;
@@ -76,13 +81,17 @@ public final class ResultQuota {
     if (fitsSecondQuota || confirmsResults) {
       return null;
     }
-    evictIdleSessions(quotaKey);
+    evictIdleSessions(quotaKey, session);
     return "BUSY: the sessions of this caller keep over "
         + maxBytes
         + " bytes of results; close clients that are done, or read outside of writing transactions";
   }
 
-  private void evictIdleSessions(int quotaKey) {
+  /**
+   * Idleness is judged by the applied entries. A client that returns at this moment gets its
+   * answers, and then opens a new session.
+   */
+  private void evictIdleSessions(int quotaKey, long requester) {
     if (clock.nowNanos() < nextEvictionNanos || !raft.leadsUpToDate()) {
       return;
     }
@@ -91,6 +100,7 @@ public final class ResultQuota {
     List<Long> idle =
         sessions.idleWithResults(
             quotaKey, SHORT_RESULTS_BYTES, config.limits().sessionMillis(), nowMillis);
+    idle.removeIf(session -> session == requester);
     Proposal close = new Proposal();
     ByteBuffer payload = ByteBuffer.allocate(LogEntry.CLOSE_BYTES);
     for (long session : idle.subList(0, Math.min(idle.size(), MAX_EVICTIONS))) {
@@ -98,6 +108,7 @@ public final class ResultQuota {
       if (!gate.appendTick(close)) {
         return;
       }
+      traces.add(Trace.SESSION_EXPIRED, raft.view().group(), session, 1);
     }
   }
 }

@@ -100,6 +100,14 @@ final class ResultQuotaTest {
   }
 
   @Test
+  void aRequestDoesNotEvictItsOwnSession() {
+    cluster.run(IDLE_MILLIS);
+    assertBegins(OVER_QUOTA, oldest.run(readBig));
+    cluster.run(100);
+    assertEquals(RESULTS, oldest.run(readBig));
+  }
+
+  @Test
   void onlyTheCallersIdleSessionsAreEvicted() {
     cluster.run(IDLE_MILLIS / 2);
     Session active = new Session(GREEDY, 1);

@@ -18,8 +18,9 @@ final class RefoundRisks {
       sentences.add(
           "Users, permissions and keyspaces may roll back: a removed user may return, and anonymous"
               + " clients may regain access. Keep clients away until you have checked 'apex user"
-              + " list' and 'apex keyspace list'. If all users are lost, only the cluster key is"
-              + " admitted until 'apex user add'.");
+              + " list' and 'apex keyspace list'. If all users are lost, a server that had some"
+              + " admits only the cluster key until 'apex user add NAME --role admin'. Any other"
+              + " admits everybody.");
     }
     for (Keyspace keyspace : keyspaces) {
       long atRisk = 0;

@@ -1,8 +1,6 @@
 package io.apexkv.cli.users;
 
-import io.apexkv.admin.AdminClient;
 import io.apexkv.cli.status.ClusterCommand;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -100,9 +98,7 @@ abstract class AuthSubcommand extends ClusterCommand {
     if (last.permissionsOf(Principal.MEMBER).isUnlimited()
         && !next.permissionsOf(Principal.MEMBER).isUnlimited()) {
       for (String server : cluster.servers()) {
-        if (!AdminClient.of(server, ClusterView.PATIENCE)
-            .info()
-            .contains("apexkv_peer_tls:required")) {
+        if (!UserClient.requiresPeerTls(server)) {
           throw new UserMistake(
               "the user 'default' must keep its permissions, because "
                   + server

@@ -5,6 +5,7 @@ import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.admin.WithheldServers;
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -111,7 +113,9 @@ public final class UserClient {
       Optional<UserReport> best =
           answers.stream()
               .flatMap(response -> Stream.ofNullable(response.report()))
-              .max(Comparator.comparingLong(UserReport::version));
+              .max(
+                  Comparator.comparingLong(UserReport::version)
+                      .thenComparing(UserClient::isMissing));
       if (best.isPresent()) {
         return best.get();
       }
@@ -165,7 +169,8 @@ public final class UserClient {
       if (servers == null) {
         servers = listServers(); // before the change, which may revoke the caller's permissions
       }
-      UserTable next = sent.contains(last.table()) ? last.table() : change.apply(baseOf(last));
+      UserTable base = baseOf(last, () -> servers().stream().anyMatch(UserClient::requiresPeerTls));
+      UserTable next = sent.contains(last.table()) ? last.table() : change.apply(base);
       if (next.equals(last.table()) && !isMissing(last)) {
         return lagging(servers, last.version());
       }
@@ -178,10 +183,20 @@ public final class UserClient {
     }
   }
 
-  /** A node that had users and now has no table admits nobody. A change must not open it. */
-  static UserTable baseOf(UserReport last) {
+  /**
+   * A node that had users and now has no table admits nobody. A change must not open it, unless the
+   * servers need the default user's permissions because they have no TLS.
+   */
+  static UserTable baseOf(UserReport last, BooleanSupplier hasPeerTls) {
     UserTable table = last.table();
-    return isMissing(last) ? table.with(table.users().getFirst().withRoles(List.of())) : table;
+    return isMissing(last) && hasPeerTls.getAsBoolean()
+        ? table.with(table.users().getFirst().withRoles(List.of()))
+        : table;
+  }
+
+  /** False if the server does not answer. */
+  static boolean requiresPeerTls(String server) {
+    return AdminClient.of(server, ClusterView.PATIENCE).info().contains("apexkv_peer_tls:required");
   }
 
   /** A node reports this while it replays its log, and after a refounding has lost the table. */

@@ -91,7 +91,8 @@ class AsEtcdCommandTest {
   void aTxnLimitThatCannotBeReachedIsReported() {
     EtcdFlags flags = new EtcdFlags(List.of("--max-txn-ops=20000"), Map.of());
     var _ = new EtcdConfig(flags).endpoint();
-    assertEquals(Set.of("--max-txn-ops (a whole Txn has at most 8,192 steps)"), flags.ignored());
+    assertEquals(
+        Set.of("--max-txn-ops (only above 8,192 steps in a Txn; keep the flag)"), flags.ignored());
   }
 
   @Test

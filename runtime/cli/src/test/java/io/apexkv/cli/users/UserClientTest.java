@@ -11,13 +11,17 @@ import org.junit.jupiter.api.Test;
 class UserClientTest {
   @Test
   void aChangeDoesNotOpenAClusterThatHasLostItsUsers() {
-    UserTable base = UserClient.baseOf(new UserReport(0, false, UserTable.OPEN));
+    UserTable base = UserClient.baseOf(new UserReport(0, false, UserTable.OPEN), () -> true);
     assertFalse(base.permissionsOf(Principal.MEMBER).isUnlimited());
   }
 
   @Test
   void otherTablesAreChangedAsTheyAre() {
-    assertEquals(UserTable.OPEN, UserClient.baseOf(new UserReport(0, true, UserTable.OPEN)));
-    assertEquals(UserTable.OPEN, UserClient.baseOf(new UserReport(7, false, UserTable.OPEN)));
+    assertEquals(
+        UserTable.OPEN, UserClient.baseOf(new UserReport(0, false, UserTable.OPEN), () -> false));
+    assertEquals(
+        UserTable.OPEN, UserClient.baseOf(new UserReport(0, true, UserTable.OPEN), () -> true));
+    assertEquals(
+        UserTable.OPEN, UserClient.baseOf(new UserReport(7, false, UserTable.OPEN), () -> true));
   }
 }
