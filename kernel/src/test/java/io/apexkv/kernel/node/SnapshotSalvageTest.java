@@ -444,6 +444,7 @@ final class SnapshotSalvageTest {
     }
     LostStateTest.save(cluster, server, 1);
     cluster.restartAll();
+    awaitReplay();
     history.connect(leader());
     history.write(MiniHistory.put("replayed", "logged", 0));
     restoreSnapshots(outdated);
@@ -475,6 +476,12 @@ final class SnapshotSalvageTest {
     leader();
   }
 
+  /** Until then a write may get BUSY, which {@link MiniHistory} does not retry. */
+  private void awaitReplay() {
+    MiniServer server = leader();
+    cluster.await(() -> server.kernel.services().get(1).raft().leadsUpToDate(), "the replay");
+  }
+
   private void assertKeeps(String pattern) {
     assertEquals(List.of(), lostKeys().stream().filter(key -> key.matches(pattern)).toList());
   }
@@ -496,6 +503,7 @@ final class SnapshotSalvageTest {
     fill("key", 30);
     long revision = update(history, "pod", 0, "older");
     truncateLog();
+    awaitReplay();
     history.connect(leader());
     update(history, "pod", revision, "newer");
     fill("key", 5);

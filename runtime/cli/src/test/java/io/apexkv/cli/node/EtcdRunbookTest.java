@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +46,12 @@ class EtcdRunbookTest {
 
   @TempDir Path root;
   @AutoClose private final Opened opened = new Opened();
+
+  /** Commands in this process have chosen TLS. */
+  @AfterEach
+  void dialPlainAgain() {
+    NodeConnector.configure(_ -> NodeDialer.PLAIN);
+  }
 
   @BeforeAll
   static void requireTools() {

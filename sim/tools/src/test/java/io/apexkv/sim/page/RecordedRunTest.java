@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 class RecordedRunTest {
 
   private static final long SEED = 62; // a short run
+  private static final int FIRST_KEY_COLUMN = 8;
 
   private static RecordedRun run;
   private static Map<String, Object> data;
@@ -62,7 +63,9 @@ class RecordedRunTest {
   @Test
   void noOperationIsDrawnAgainAsARequest() {
     for (Object row : rows("requests")) {
-      assertFalse(rows("keys").contains(JsonReader.list(row).getLast()), row::toString);
+      List<Object> cells = JsonReader.list(row);
+      List<Object> keys = cells.subList(FIRST_KEY_COLUMN, cells.size());
+      assertFalse(!keys.isEmpty() && rows("keys").containsAll(keys), row::toString);
     }
   }
 

@@ -148,7 +148,7 @@ class EverythingIsSentTest {
 
   private void note(ByteBuffer frame, int offset, int length) {
     int command = ClientFrame.command(frame, offset);
-    unused.remove(commands.get(command));
+    unused.remove(commands.getOrDefault(command, "unknown"));
     int payload = offset + ClientFrame.HEADER_BYTES;
     if (command == ClientCommand.COMMAND) {
       command = frame.get(payload + 32);
