@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ChosenKeysTest {
 
-  /** The first seed in which clients choose their keys. */
+  /** A seed in which clients choose enough keys to fill a page. Not every such run does. */
   private static final long SEED =
-      LongStream.iterate(1, seed -> seed + 1)
+      LongStream.iterate(462, seed -> seed + 1)
           .filter(seed -> ChosenKeys.isIn(Features.plan(seed).workload()))
           .findFirst()
           .orElseThrow();
