@@ -28,7 +28,7 @@ class WithoutCompilerTest {
   private String run(String... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("--limit-modules", "java.se,jdk.unsupported"));
+    command.addAll(List.of("--limit-modules", "java.se,jdk.unsupported,jdk.zipfs"));
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
     command.addAll(List.of(arguments));
