@@ -5,8 +5,6 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.spring.ApexAutoConfiguration.LocalNode;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
@@ -32,7 +30,8 @@ final class ApexHealthIndicator extends AbstractHealthIndicator {
   protected void doHealthCheck(Health.Builder health) {
     ClusterDescription node =
         local == null
-            ? NodeHealth.preferHealthy(client.describe(), this::askBriefly)
+            ? NodeHealth.preferHealthy(
+                client.describe(), address -> NodeHealth.ask(client, address))
             : client.describe(local.address());
     Optional<String> reason = local == null ? Optional.empty() : local.notReadyReason().get();
     reason.ifPresent(text -> health.withDetail("reason", text));
@@ -43,10 +42,5 @@ final class ApexHealthIndicator extends AbstractHealthIndicator {
         .withDetail("state", node.state())
         .withDetail("members", LocalNode.countMembers(local, node))
         .withDetail("leaderlessPartitions", NodeHealth.leaderlessPartitions(node));
-  }
-
-  /** An unreachable member must not delay the answer of a healthy one for long. */
-  private CompletableFuture<ClusterDescription> askBriefly(String address) {
-    return client.describeAsync(address).orTimeout(1, TimeUnit.SECONDS);
   }
 }

@@ -9,14 +9,13 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
 /** Micrometer meters of the cluster, and of the embedded node if there is one. */
 final class ApexMetrics implements MeterBinder {
-  /** The meters of one scrape share one description, and wait at most this long for a node. */
+  /** The meters of one scrape share one description. */
   private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ApexClient client;
@@ -71,16 +70,17 @@ final class ApexMetrics implements MeterBinder {
   private synchronized Optional<ClusterDescription> describe() {
     if (System.nanoTime() - expiryNanos >= 0) {
       cached =
-          ask(local == null ? null : local.address())
+          NodeHealth.ask(client, local == null ? null : local.address())
               .handle((node, error) -> Optional.ofNullable(node))
               .join()
-              .map(node -> local == null ? NodeHealth.preferHealthy(node, this::ask) : node);
+              .map(
+                  node ->
+                      local == null
+                          ? NodeHealth.preferHealthy(
+                              node, address -> NodeHealth.ask(client, address))
+                          : node);
       expiryNanos = System.nanoTime() + CACHE_NANOS;
     }
     return cached;
-  }
-
-  private CompletableFuture<ClusterDescription> ask(@Nullable String address) {
-    return client.describeAsync(address).orTimeout(CACHE_NANOS, TimeUnit.NANOSECONDS);
   }
 }
