@@ -184,7 +184,8 @@ final class ScenarioCommandTest {
         "figure-7-logs --mutant 27 --json|found --json with --mutant, expected one of them",
         "figure-7-logs --mutant 27 --update|found --update with --mutant, expected one of them",
         "--update --without-check linearizable|found --update with --without-check",
-        "--without-check luck|found --without-check luck, expected one of audit, authorized,",
+        "--without-check luck|found --without-check luck, expected one of audit, authorized,"
+            + " bank-total, busy-loop, canonical-history,",
         "--mutant 27|scenarios with --mutant, expected one",
         "figure-7-logs --mutant nobody|found mutant 'nobody', which is unknown",
         "everything-at-once split-vote --html x.html|found 2 scenarios with --html, expected one",
