@@ -86,9 +86,10 @@ public final class UserService {
     return version > 0 || maps.map().allows(FeatureGate.USERS);
   }
 
-  /** The answer to GET_USERS. */
+  /** The answer to GET_USERS. A change or backup of a missing table must not admit everybody. */
   public UserReport report() {
-    return new UserReport(version, !isAwaited && maps.keptVersion() >= version, table);
+    UserTable reported = isAwaited && version == 0 ? UserTable.LOCKED : table;
+    return new UserReport(version, !isAwaited && maps.keptVersion() >= version, reported);
   }
 
   /** The superblock is read. */

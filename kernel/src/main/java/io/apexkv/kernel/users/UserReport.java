@@ -6,4 +6,13 @@ package io.apexkv.kernel.users;
  * @param version the index of the entry that wrote the table; 0 if none did
  * @param isKept whether the node has this table also after a crash, without any other server
  */
-public record UserReport(long version, boolean isKept, UserTable table) {}
+public record UserReport(long version, boolean isKept, UserTable table) {
+
+  /**
+   * Whether the node had users, and has no table now: it is still loading it, or a refound has lost
+   * it. Such a node admits only the cluster key.
+   */
+  public boolean isMissing() {
+    return version == 0 && !isKept;
+  }
+}

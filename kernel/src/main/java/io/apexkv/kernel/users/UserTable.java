@@ -33,6 +33,9 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
               role("reader", Permission.READ),
               role("writer", Permission.WRITE)));
 
+  /** The table that admits nobody but the cluster key. */
+  public static final UserTable LOCKED = OPEN.with(OPEN.users().getFirst().withRoles(List.of()));
+
   public UserTable {
     users = List.copyOf(users);
     roles = List.copyOf(roles);

@@ -26,7 +26,7 @@ final class UserTableBackup {
    */
   static ByteBuffer of(Reachable nodes, List<Keyspace> saved) {
     UserReport report = new UserClient(nodes.addresses()).newest();
-    return report.version() == 0
+    return report.version() == 0 && !report.isMissing()
         ? ByteBuffer.allocate(0)
         : UserCodec.encode(renumbered(report.table(), saved.stream().map(Keyspace::id).toList()));
   }

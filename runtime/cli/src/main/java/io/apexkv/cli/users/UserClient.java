@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -115,7 +114,7 @@ public final class UserClient {
               .flatMap(response -> Stream.ofNullable(response.report()))
               .max(
                   Comparator.comparingLong(UserReport::version)
-                      .thenComparing(UserClient::isMissing));
+                      .thenComparing(UserReport::isMissing));
       if (best.isPresent()) {
         return best.get();
       }
@@ -169,9 +168,8 @@ public final class UserClient {
       if (servers == null) {
         servers = listServers(); // before the change, which may revoke the caller's permissions
       }
-      UserTable base = baseOf(last, () -> servers().stream().anyMatch(UserClient::requiresPeerTls));
-      UserTable next = sent.contains(last.table()) ? last.table() : change.apply(base);
-      if (next.equals(last.table()) && !isMissing(last)) {
+      UserTable next = sent.contains(last.table()) ? last.table() : change.apply(last.table());
+      if (next.equals(last.table()) && !last.isMissing()) {
         return lagging(servers, last.version());
       }
       sent.add(next);
@@ -183,25 +181,9 @@ public final class UserClient {
     }
   }
 
-  /**
-   * A node that had users and now has no table admits nobody. A change must not open it, unless the
-   * servers need the default user's permissions because they have no TLS.
-   */
-  static UserTable baseOf(UserReport last, BooleanSupplier hasPeerTls) {
-    UserTable table = last.table();
-    return isMissing(last) && hasPeerTls.getAsBoolean()
-        ? table.with(table.users().getFirst().withRoles(List.of()))
-        : table;
-  }
-
   /** False if the server does not answer. */
   static boolean requiresPeerTls(String server) {
     return AdminClient.of(server, ClusterView.PATIENCE).info().contains("apexkv_peer_tls:required");
-  }
-
-  /** A node reports this while it replays its log, and after a refounding has lost the table. */
-  private static boolean isMissing(UserReport report) {
-    return report.version() == 0 && !report.isKept();
   }
 
   /** Sends a change. Returns why it may not have taken effect; empty on success. */

@@ -106,8 +106,7 @@ final class LeaderPoller implements AutoCloseable {
     }
     long askedNanos = System.nanoTime();
     UserReport report = nodes.connection().users();
-    // A node that has not loaded its users yet reports unrestricted access.
-    if (report.version() == 0 && !report.isKept()) {
+    if (report.isMissing()) {
       throw new IOException("the node does not know its users yet");
     }
     boolean isOtherCluster = identity != null && identity.excludes(ToldIdentity.of(description));
