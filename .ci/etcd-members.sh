@@ -140,10 +140,15 @@ part_pair() {
   at 6 put colour red >/dev/null
   add_member 6 7 --learner
   await_member 7
-  kill -STOP "${pids[7]}"
-  at 6 put learner paused >/dev/null
-  kill -CONT "${pids[7]}"
+  add_member 6 8 --learner
+  await_member 8
+  sleep 3 # long enough for a vote
+  kill -STOP "${pids[7]}" "${pids[8]}"
+  at 6 put learners paused >/dev/null
+  kill -CONT "${pids[7]}" "${pids[8]}"
   await at 6 member promote "$(id_of 6 7)"
+  at 6 member remove "$(id_of 6 8)" >/dev/null
+  exits 8 7
 
   echo "   [$SECONDS s] a write needs both members"
   kill -STOP "${pids[7]}"

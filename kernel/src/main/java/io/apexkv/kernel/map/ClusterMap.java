@@ -39,8 +39,11 @@ public record ClusterMap(
    *     A value above 0 needs level 3
    * @param flags a bit set, which needs level 3. {@link MapChange.SetPolicy} does not change it,
    *     because older clients do not know it
+   * @param voters if not empty, the replicas of all other servers are learners, unless their group
+   *     would have fewer than {@code minVoters} voters. It needs level 4
    */
-  public record Policy(int copies, long deadAfterMillis, int minVoters, int flags) {
+  public record Policy(
+      int copies, long deadAfterMillis, int minVoters, int flags, List<Integer> voters) {
 
     /** The flag of a cluster that keeps the placement rules of level 2: see {@link Zones}. */
     static final int LEGACY_PLACEMENT = 2;
@@ -54,6 +57,15 @@ public record ClusterMap(
     public static final long MAX_DEAD_AFTER_MILLIS = 365L * 24 * 3_600_000;
 
     static final int CROSS_PARTITION_TRANSACTIONS = 1;
+
+    public Policy {
+      voters = List.copyOf(voters);
+    }
+
+    /** A policy under which any server may vote. */
+    public Policy(int copies, long deadAfterMillis, int minVoters, int flags) {
+      this(copies, deadAfterMillis, minVoters, flags, List.of());
+    }
 
     /** A policy under which a group has an odd number of voters. */
     public Policy(int copies, long deadAfterMillis) {
@@ -75,7 +87,14 @@ public record ClusterMap(
     }
 
     public Policy withFlags(int newFlags) {
-      return new Policy(copies, deadAfterMillis, minVoters, newFlags);
+      return new Policy(copies, deadAfterMillis, minVoters, newFlags, voters);
+    }
+
+    /** Those of a group's replicas that may vote, in their order. */
+    public List<Row> eligibleVoters(List<Row> replicas) {
+      List<Row> listed = new ArrayList<>(replicas);
+      listed.removeIf(row -> !voters.contains(row.server()));
+      return listed.size() < Math.max(1, minVoters) ? replicas : listed;
     }
   }
 

@@ -162,6 +162,9 @@ public final class MapCodec {
 
   private static FieldWriter fieldsOf(Policy policy) {
     FieldWriter fields = new FieldWriter().number(policy.copies()).number(policy.deadAfterMillis());
+    if (!policy.voters().isEmpty()) {
+      return fields.number(policy.minVoters()).number(policy.flags()).row(ids(policy.voters()));
+    }
     return policy.flags() == 0
         ? fields.lastNumber(policy.minVoters())
         : fields.number(policy.minVoters()).number(policy.flags());
@@ -318,7 +321,8 @@ public final class MapCodec {
         in.intUpTo(Integer.MAX_VALUE),
         in.longUpTo(Long.MAX_VALUE),
         in.optionalInt(),
-        in.optionalInt());
+        in.optionalInt(),
+        in.hasMore() ? ids(in.row()) : List.of());
   }
 
   private static ServerRow server(FieldReader in) {

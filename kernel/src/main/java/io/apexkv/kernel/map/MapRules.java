@@ -274,6 +274,12 @@ public final class MapRules {
     if (policy.minVoters() > 0 && !map.allows(FeatureGate.MIN_VOTERS)) {
       return new Verdict(map, "a minimum of voters needs level 3; upgrade all servers");
     }
+    if (!policy.voters().isEmpty() && !map.allows(FeatureGate.LEARNERS)) {
+      return new Verdict(map, "a list of voters needs level 4; upgrade all servers");
+    }
+    if (policy.voters().size() > Config.MAX_SERVERS) {
+      return new Verdict(map, "expected at most " + Config.MAX_SERVERS + " voters");
+    }
     long millis = policy.deadAfterMillis();
     if (millis < Policy.MIN_DEAD_AFTER_MILLIS || millis > Policy.MAX_DEAD_AFTER_MILLIS) {
       return new Verdict(

@@ -68,6 +68,7 @@ final class MapGroup {
     List<Row> candidates = new ArrayList<>(needed);
     candidates.removeIf(
         row -> !hasVote(row) && !survey.isOn(survey.ready, row) && (!row.votes() || isGoing(row)));
+    candidates.retainAll(survey.map.policy().eligibleVoters(candidates));
     int count = Math.min(MOST_VOTERS, candidates.size());
     int wanted = count <= survey.map.policy().minVoters() ? count : count - (1 - count % 2);
     List<Row> voters = new ArrayList<>();

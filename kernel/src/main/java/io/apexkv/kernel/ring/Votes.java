@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Says which replicas of a partition vote. Of an odd number, all do. Of an even number the last one
  * learns, because its vote would not let the group survive one more failure. The policy's minimum
- * of voters overrides that.
+ * of voters overrides that, and its list of voters can exclude replicas.
  */
 final class Votes {
 
@@ -16,13 +16,19 @@ final class Votes {
 
   /** The same replicas with their votes. A learner stays one unless another is a better choice. */
   static List<Row> give(List<Row> rows, Survey survey) {
+    List<Row> eligible = survey.map.policy().eligibleVoters(rows);
     List<Row> target = new ArrayList<>();
-    for (Row row : rows) {
+    for (Row row : eligible) {
       target.add(row.with(true, false));
     }
-    if (rows.size() % 2 == 0 && !needsAllVotes(rows, survey)) {
-      Row learner = target.remove(learner(rows, survey));
+    if (eligible.size() % 2 == 0 && !needsAllVotes(eligible, survey)) {
+      Row learner = target.remove(learner(eligible, survey));
       target.add(learner.with(false, false));
+    }
+    for (Row row : rows) {
+      if (!eligible.contains(row)) {
+        target.add(row.with(false, false));
+      }
     }
     return target;
   }

@@ -72,7 +72,8 @@ public enum FeatureGate {
   RELAYS(4, Source.MAP, "Servers without a working link communicate through a third server."),
   URGENT_TRANSFERS(4, Source.MAP, "etcd's move-leader works right after an election."),
   CLOSED_PEER_PORT(4, Source.MAP, "etcd's authentication also closes the peer port of as-etcd."),
-  LEASE_GUARDS(4, Source.MAP, "etcd's permissions on a lease's keys are checked atomically.");
+  LEASE_GUARDS(4, Source.MAP, "etcd's permissions on a lease's keys are checked atomically."),
+  LEARNERS(4, Source.MAP, "A learner of as-etcd never votes before it is promoted.");
 
   /** Whose level opens a gate on a node. The superblock follows the map, so tools ask the map. */
   public enum Source {

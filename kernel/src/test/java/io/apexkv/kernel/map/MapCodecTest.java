@@ -105,9 +105,17 @@ class MapCodecTest {
     assertEquals(
         ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 0),
         mapOf(
-            "01 01 ffff03 0703e0a712000077 0d 0c0103613a3100960100000077 0a 09000205010002050177 00"
-                + " 0100 0400000077 03000077 0177"));
+            "01 01 ffff03 0803e0a71200000077 0d 0c0103613a3100960100000077 0a 09000205010002050177"
+                + " 00 0100 0400000077 03000077 0177"));
     assertNull(MapCodec.decodeChange(ByteBuffer.wrap(new byte[] {2, 4, 0}), 0, 3));
+  }
+
+  @Test
+  void aPolicyKeepsItsVoters() {
+    ClusterMap map =
+        ClusterMap.ofFounders(THREE, 1).with(new ClusterMap.Policy(5, 1000, 2, 0, List.of(1, 3)));
+    ByteBuffer bytes = MapCodec.encode(map);
+    assertEquals(map, MapCodec.decodeMap(bytes, 0, bytes.capacity()));
   }
 
   @Test

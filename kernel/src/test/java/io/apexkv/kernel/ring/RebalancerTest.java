@@ -100,6 +100,42 @@ class RebalancerTest {
     assertEquals(List.of(1, 2), single.voters(1));
   }
 
+  private static MapChange fiveCopiesWithVoters(Integer... voters) {
+    return new MapChange.SetPolicy(
+        new ClusterMap.Policy(5, 1000, voters.length, 0, List.of(voters)));
+  }
+
+  @Test
+  void onlyListedServersVote() {
+    MapModel three = new MapModel(3, 1);
+    three.map = three.map.withLevel(ClusterLevel.THREE);
+    assertFalse(three.ask(fiveCopiesWithVoters(1, 2, 3)), "below level 4");
+    three.map = three.map.withLevel(ClusterLevel.FOUR);
+    assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 3)));
+    three.join();
+    three.join();
+    three.rest();
+    assertEquals(5, three.map.assignment(1).target().size());
+    assertEquals(List.of(1, 2, 3), three.voters(0));
+    assertEquals(List.of(1, 2, 3), three.voters(1));
+
+    assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 3, 5)));
+    three.rest();
+    assertEquals(List.of(1, 2, 3, 5), three.voters(0));
+    assertEquals(List.of(1, 2, 3, 5), three.voters(1));
+  }
+
+  @Test
+  void aListWithTooFewOfAGroupsServersIsIgnored() {
+    MapModel three = new MapModel(3, 1);
+    three.map = three.map.withLevel(ClusterLevel.FOUR);
+    assertTrue(three.ask(fiveCopiesWithVoters(1, 8, 9)));
+    three.join();
+    three.join();
+    three.rest();
+    assertEquals(List.of(1, 2, 3, 4, 5), three.voters(1));
+  }
+
   @Test
   void aServerThatWasNeverStartedGetsNothingAndCanLeave() {
     model.seems(model.join(), Liveness.SILENT);

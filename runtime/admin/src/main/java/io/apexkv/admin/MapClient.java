@@ -60,7 +60,8 @@ public final class MapClient {
     ClusterMap.Policy old = map.policy();
     change(
         new MapChange.SetPolicy(
-            new ClusterMap.Policy(copies, old.deadAfterMillis(), old.minVoters())));
+            new ClusterMap.Policy(
+                copies, old.deadAfterMillis(), old.minVoters(), old.flags(), old.voters())));
   }
 
   private static AnswerFrame send(NodeConnection node, MapChange change) throws IOException {

@@ -73,7 +73,8 @@ final class ServerPolicyCommand extends MapCommand {
             copies == null ? old.copies() : copies,
             deadAfterMillis == null ? old.deadAfterMillis() : deadAfterMillis,
             old.minVoters(),
-            old.flags());
+            old.flags(),
+            old.voters());
     if (copies != null || deadAfterMillis != null) {
       change(
           census,

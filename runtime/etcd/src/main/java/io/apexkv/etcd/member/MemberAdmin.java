@@ -40,6 +40,7 @@ public record MemberAdmin(LocalMember local) {
             url,
             List.of());
     update(table -> table.add(added));
+    await(() -> !local.table().needsVoterList());
     return added;
   }
 

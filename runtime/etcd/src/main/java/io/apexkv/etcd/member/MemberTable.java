@@ -25,7 +25,8 @@ import java.util.Set;
  *
  * <p>The quorum is always etcd's. When a cluster grows to an even size, the policy's minimum of
  * voters gives the last member a vote. When it shrinks to an even size, the removed member stops,
- * and keeps its place until it has a successor.
+ * and keeps its place until it has a successor. From the first learner on, the policy lists the
+ * voters, and no place stays vacant.
  *
  * @param live the servers that the reporting node is connected to, and that node
  * @param rows includes removed members whose servers are still in the map
@@ -110,14 +111,16 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
       return new MemberTable(map, live, rows.stream().filter(row -> row.id() != id).toList());
     }
     List<Integer> rest = joined().stream().filter(server -> server != gone.server()).toList();
-    if (rest.isEmpty()) {
+    List<Integer> voters = voters().stream().filter(rest::contains).toList();
+    if (voters.isEmpty()) {
       throw error(
           Status.FAILED_PRECONDITION, "re-configuration failed due to not enough started members");
     }
     List<Integer> running = rest.stream().filter(live::contains).toList();
-    boolean stops = rest.size() % 2 == 0;
+    boolean stops = !listsVoters() && rest.size() % 2 == 0;
     if (live.contains(gone.server())
-        && (2 * running.size() <= rest.size() || (stops && !keepsQuorum(running)))) {
+        && (2 * voters.stream().filter(live::contains).count() <= voters.size()
+            || (stops && !keepsQuorum(running)))) {
       throw error(Status.UNAVAILABLE, "unhealthy cluster");
     }
     return with(gone.with(stops ? State.STOPPING : State.LEAVING));
@@ -164,20 +167,40 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
   private ClusterMap.Policy wantedPolicy() {
     int size = Math.min(joined().size(), ClusterMap.Policy.MAX_COPIES);
     int copies = map.policy().copies();
-    if (copies < size
-        || (copies > (size | 1) && rows.stream().anyMatch(ClusterMember::isRemoved))) {
-      copies = size | 1;
+    int wanted = listsVoters() ? size : size | 1;
+    if (copies < size || (copies > wanted && rows.stream().anyMatch(ClusterMember::isRemoved))) {
+      copies = wanted;
     }
-    int voters =
-        (int)
-            members().stream()
-                .filter(
-                    row -> row.server() != 0 && (row.state() == State.VOTER || votes(row.server())))
-                .count();
+    List<Integer> voters = voters();
     // All founders vote anyway, and a changed map would start to move leaders.
-    boolean setsVoters = map.allows(FeatureGate.MIN_VOTERS) && !map.isAsFounded();
+    boolean setsVoters =
+        listsVoters() || (map.allows(FeatureGate.MIN_VOTERS) && !map.isAsFounded());
     return new ClusterMap.Policy(
-        copies, map.policy().deadAfterMillis(), setsVoters ? voters : 0, map.policy().flags());
+        copies,
+        map.policy().deadAfterMillis(),
+        setsVoters ? voters.size() : 0,
+        map.policy().flags(),
+        listsVoters() ? voters : List.of());
+  }
+
+  private boolean listsVoters() {
+    return needsVoterList() || !map.policy().voters().isEmpty();
+  }
+
+  /** Whether a learner could get a vote by joining now. */
+  boolean needsVoterList() {
+    return map.allows(FeatureGate.LEARNERS)
+        && map.policy().voters().isEmpty()
+        && members().stream().anyMatch(row -> row.state() == State.LEARNER);
+  }
+
+  /** The servers of the members that vote, or that will once they have caught up. */
+  private List<Integer> voters() {
+    return members().stream()
+        .filter(row -> row.server() != 0 && (row.state() == State.VOTER || votes(row.server())))
+        .map(ClusterMember::server)
+        .sorted()
+        .toList();
   }
 
   /** Whether a server counts in the quorum of etcd's keys. */

@@ -116,7 +116,43 @@ class MemberTableTest {
   }
 
   private static int minVoters(MemberTable table) {
-    return ((MapChange.SetPolicy) table.pendingChanges().getFirst()).policy().minVoters();
+    return policy(table).minVoters();
+  }
+
+  private static ClusterMap.Policy policy(MemberTable table) {
+    return ((MapChange.SetPolicy) table.pendingChanges().getFirst()).policy();
+  }
+
+  @Test
+  void theVotersAreListedBeforeALearnerJoins() {
+    MemberTable added = founded(3, 1, 2, 3).add(unstarted("h:4"));
+    MemberTable table =
+        new MemberTable(added.map().withLevel(ClusterLevel.FOUR), added.live(), added.rows());
+    assertTrue(table.needsVoterList());
+    assertEquals(List.of(1, 2, 3), policy(table).voters());
+
+    table = new MemberTable(table.map().with(policy(table)), table.live(), table.rows());
+    assertFalse(table.needsVoterList());
+    table = joined(table, "h:4");
+    assertEquals(List.of(1, 2, 3), policy(table).voters());
+    assertEquals(
+        List.of(1, 2, 3, 4), policy(table.with(table.member(42).with(State.VOTER))).voters());
+  }
+
+  @Test
+  void aLearnerDoesNotCountWhenAVoterIsRemoved() {
+    MemberTable stopped = joined(founded(2, 1, 2).add(unstarted("h:4")), "h:4");
+    MemberTable table =
+        without(
+            new MemberTable(
+                stopped.map().withLevel(ClusterLevel.FOUR), stopped.live(), stopped.rows()),
+            2);
+    assertFalse(table.mustStop(2));
+    assertEquals(List.of(1), policy(table).voters());
+    assertEquals(2, policy(table).copies());
+    assertRefused(
+        "not enough started members",
+        () -> without(joined(founded(1, 1, 4).add(unstarted("h:4")), "h:4"), 1));
   }
 
   @Test

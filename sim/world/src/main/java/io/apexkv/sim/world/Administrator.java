@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Changes the cluster as a person would: through a client's connection, one change after another.
@@ -153,6 +154,10 @@ public final class Administrator {
     boolean allVote =
         world.newestMap().allows(FeatureGate.MIN_VOTERS) && world.plan().seed() % 2 == 1;
     policy = new ClusterMap.Policy(copies, deadAfterMillis, allVote ? copies : 0);
+    if (world.newestMap().allows(FeatureGate.LEARNERS) && world.plan().seed() % 4 == 2) {
+      List<Integer> voters = IntStream.rangeClosed(1, SAFE_VOTERS).boxed().toList();
+      policy = new ClusterMap.Policy(copies, deadAfterMillis, SAFE_VOTERS, 0, voters);
+    }
     changeIfSafe(new MapChange.SetPolicy(policy), copies);
   }
 
