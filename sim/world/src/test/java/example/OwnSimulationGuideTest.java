@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The guide docs/guides/own-simulation.md has the code of this package, and what that code prints.
+ * The guide docs/guides/own-simulation.md and its example project have the code of this package,
+ * and what that code prints.
  */
 @Tag("full")
 @Tag("long")
@@ -27,14 +28,33 @@ class OwnSimulationGuideTest {
 
   private static final Path REPOSITORY = Path.of("..", "..");
   private static final String GUIDE = read(REPOSITORY.resolve("docs/guides/own-simulation.md"));
+  private static final Path PROJECT = REPOSITORY.resolve("docs/examples/counter");
 
   @Test
   void itsCodeIsWhatRunsHere() {
     for (String name : List.of("Message", "Counter", "CounterClient", "MendedCounter")) {
-      assertShown("```java\n" + source(name) + "```");
+      assertEquals(source(name), published(name));
     }
-    assertShown(
-        "```java\n" + source("CounterTest").replace("MendedCounter::", "Counter::") + "```");
+    assertEquals(
+        source("CounterTest").replace("MendedCounter::", "Counter::"), published("CounterTest"));
+  }
+
+  @Test
+  void itsExcerptsAreFromTheProject() {
+    String code =
+        published("Counter")
+            + published("CounterClient")
+            + published("CounterTest")
+            + published("MendedCounter");
+    // The later block, a call of replay, is not in the project.
+    String steps = GUIDE.substring(0, GUIDE.indexOf("## Keep a failure as a test"));
+    Matcher block = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(steps);
+    int excerpts = 0;
+    while (block.find()) {
+      assertTrue(code.contains(block.group(1).replaceAll("(?m)^(?=.)", "  ")), block.group(1));
+      excerpts++;
+    }
+    assertEquals(5, excerpts);
   }
 
   @Test
@@ -72,10 +92,11 @@ class OwnSimulationGuideTest {
   @Test
   void itsPomHasTheVersionsThatWeUse() {
     String ours = read(REPOSITORY.resolve("pom.xml"));
+    String its = read(PROJECT.resolve("pom.xml"));
     for (String artifact : List.of("maven-compiler-plugin", "maven-surefire-plugin")) {
-      assertEquals(versionOf(artifact, ours), versionOf(artifact, GUIDE));
+      assertEquals(versionOf(artifact, ours), versionOf(artifact, its));
     }
-    assertEquals(versionOf("apexkv", ours), versionOf("apexkv-sim", GUIDE));
+    assertEquals(versionOf("apexkv", ours), versionOf("apexkv-sim", its));
   }
 
   private static String versionOf(String artifact, String pom) {
@@ -90,6 +111,10 @@ class OwnSimulationGuideTest {
 
   private static String source(String name) {
     return read(Path.of("src", "test", "java", "example", name + ".java"));
+  }
+
+  private static String published(String name) {
+    return read(PROJECT.resolve("src/test/java/example/" + name + ".java"));
   }
 
   private static String read(Path file) {

@@ -32,7 +32,7 @@ class VersionTest {
     "docs/guides/embedded.md, " + MAVEN,
     "docs/guides/spring.md, " + MAVEN,
     "docs/guides/client-java.md, (?:apexkv-client-|" + MAVEN + ")",
-    "docs/guides/own-simulation.md, " + MAVEN,
+    "docs/examples/counter/pom.xml, " + MAVEN,
     "docs/guides/testing.md, " + MAVEN,
     "clients/js/package.json, \"version\": \"",
     "clients/js/README.md, apexkv-",
