@@ -7,10 +7,13 @@ import io.apexkv.client.ClientTls;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.MemberLogin;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.server.tls.PeerTlsIdentity;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsContexts;
+import io.apexkv.server.tls.TlsMode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -42,16 +45,21 @@ public final class NodeDialer {
   private final Supplier<String> secret;
   private final AddressTranslator translator;
 
+  /** Whether only nodes that refuse plain text get TLS. Clients reach those through other nodes. */
+  private final boolean prefersPlain;
+
   private NodeDialer(@Nullable Supplier<SSLContext> context, @Nullable String serverName) {
-    this(context, serverName, "", () -> "", Optional::of);
+    this(context, serverName, false, "", () -> "", Optional::of);
   }
 
   private NodeDialer(
       @Nullable Supplier<SSLContext> context,
       @Nullable String serverName,
+      boolean prefersPlain,
       String user,
       Supplier<String> secret,
       AddressTranslator translator) {
+    this.prefersPlain = prefersPlain;
     this.translator = translator;
     this.user = user;
     this.secret = secret;
@@ -83,7 +91,13 @@ public final class NodeDialer {
   public static NodeDialer of(ServerTls node) {
     NodeDialer dialer =
         node.usesPeerCertificates()
-            ? withTls(node::diallingContext)
+            ? new NodeDialer(
+                node::diallingContext,
+                null,
+                node.peers() == TlsMode.PREFER,
+                "",
+                () -> "",
+                Optional::of)
             : node.outboundIdentity().map(NodeDialer::of).orElse(PLAIN);
     return node.authenticatesPeers() ? dialer : dialer.asMember();
   }
@@ -107,12 +121,12 @@ public final class NodeDialer {
 
   /** Like {@link #as(String, String)}, with the current secret for each new connection. */
   public NodeDialer as(String newUser, Supplier<String> newSecret) {
-    return new NodeDialer(context, serverName, newUser, newSecret, translator);
+    return new NodeDialer(context, serverName, prefersPlain, newUser, newSecret, translator);
   }
 
   /** Returns a copy whose sockets and clients connect to translated addresses. */
   public NodeDialer through(AddressTranslator newTranslator) {
-    return new NodeDialer(context, serverName, user, secret, newTranslator);
+    return new NodeDialer(context, serverName, prefersPlain, user, secret, newTranslator);
   }
 
   /** The binary protocol's login frame, which gets no response. Empty without credentials. */
@@ -136,7 +150,7 @@ public final class NodeDialer {
 
   /** Null for plain text. */
   public @Nullable ClientTls tls() {
-    if (context == null) {
+    if (context == null || prefersPlain) {
       return null;
     }
     ClientTls tls = ClientTls.from(context);
@@ -161,6 +175,18 @@ public final class NodeDialer {
 
   /** Opens a socket for any protocol. The timeout applies to connecting and to each read. */
   public Socket socket(String address, Duration timeout) throws IOException {
+    return socket(
+        address, timeout, prefersPlain && !requiresTls(address, timeout) ? null : context);
+  }
+
+  private boolean requiresTls(String address, Duration timeout) throws IOException {
+    try (NodeConnection node = new NodeConnection(socket(address, timeout, null), new byte[0])) {
+      return ErrorCause.TLS_REQUIRED.matches(node.ask(ClientCommand.PING).message());
+    }
+  }
+
+  private Socket socket(String address, Duration timeout, @Nullable Supplier<SSLContext> tls)
+      throws IOException {
     Address parsed =
         Address.parse(
             translator
@@ -170,7 +196,7 @@ public final class NodeDialer {
     try {
       plain.connect(new InetSocketAddress(parsed.host(), parsed.port()), (int) timeout.toMillis());
       plain.setSoTimeout((int) timeout.toMillis());
-      return context == null ? plain : secure(context.get(), plain, Address.parse(address));
+      return tls == null ? plain : secure(tls.get(), plain, Address.parse(address));
     } catch (IOException failed) {
       plain.close();
       throw failed;

@@ -11,6 +11,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.tls.CertificatePolicy;
 import io.apexkv.server.tls.PeerPolicy;
 import io.apexkv.server.tls.ServerTls;
+import io.apexkv.server.tls.TlsMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,17 +35,31 @@ record EtcdTls(
   /** Null if no URL has TLS. */
   @Nullable
   EndpointTls ofClients(TlsVersions versions) {
-    NodeFiles files = files();
-    return files == null
-        ? null
-        : new EndpointTls(files, policy(), versions.protocols(), versions.cipherSuites());
+    if (!hasTls()) {
+      requireNoRestriction();
+      ignoreFiles("the client URLs have no TLS");
+      return null;
+    }
+    return new EndpointTls(files(), policy(), versions.protocols(), versions.cipherSuites());
   }
 
+  /** As in etcd, a member with an http URL uses its certificate for peers that have https. */
   ServerTls ofPeers(TlsVersions versions, @Nullable EndpointTls clients) {
-    NodeFiles files = files();
-    if (files == null) {
+    if (hasTls()) {
+      return ofPeers(versions, clients, TlsMode.REQUIRE);
+    }
+    requireNoRestriction();
+    try {
+      return ofPeers(versions, clients, TlsMode.PREFER);
+    } catch (UserMistake unusable) {
+      ignoreFiles(
+          "the peer URLs have no TLS, and " + unusable.getMessage().replaceFirst("\\.$", ""));
       return ServerTls.NONE;
     }
+  }
+
+  private ServerTls ofPeers(TlsVersions versions, @Nullable EndpointTls clients, TlsMode mode) {
+    NodeFiles files = files();
     versions.requirePeerVersion();
     ServerTls tls =
         new ServerTls(
@@ -52,7 +67,8 @@ record EtcdTls(
             new PeerPolicy(
                 policy(),
                 !flags.isSet("peer-skip-client-san-verification"),
-                clients == null ? List::of : clients::clientCas));
+                clients == null ? List::of : clients::clientCas),
+            mode);
     files.watch(tls);
     return tls;
   }
@@ -65,30 +81,45 @@ record EtcdTls(
         flags.isSet(list) ? RevocationFile.open(file(list)) : null);
   }
 
-  /** Null for plain text. The files are read here first, so that errors name etcd's flags. */
-  private @Nullable NodeFiles files() {
-    boolean isPeer = side.equals("peer");
-    String prefix = isPeer ? "peer-" : "";
-    String caFlag = prefix + "trusted-ca-file";
-    Optional<String> restriction =
-        Stream.of(
-                prefix + "client-cert-auth",
-                side + "-cert-allowed-cn",
-                side + "-cert-allowed-hostname",
-                side + "-crl-file")
-            .filter(flags::isSet)
-            .findFirst();
-    if (urls.stream().noneMatch(EtcdUrl::hasTls)) {
-      if (restriction.isPresent()) {
-        throw new UserMistake(
-            "--" + restriction.get() + " is set, but its listen URLs use http.",
-            "Use https, or leave the flag out.");
-      }
-      Stream.of("cert-file", "key-file", "trusted-ca-file", "auto-tls", "client-cert-file")
-          .forEach(flag -> flags.ignore(prefix + flag, "the " + side + " URLs have no TLS"));
-      return null;
-    }
+  private boolean hasTls() {
+    return urls.stream().anyMatch(EtcdUrl::hasTls);
+  }
 
+  private String prefix() {
+    return side.equals("peer") ? "peer-" : "";
+  }
+
+  /** The first flag that keeps callers out. */
+  private Optional<String> restriction() {
+    return Stream.of(
+            prefix() + "client-cert-auth",
+            side + "-cert-allowed-cn",
+            side + "-cert-allowed-hostname",
+            side + "-crl-file")
+        .filter(flags::isSet)
+        .findFirst();
+  }
+
+  private void requireNoRestriction() {
+    Optional<String> restriction = restriction();
+    if (restriction.isPresent()) {
+      throw new UserMistake(
+          "--" + restriction.get() + " is set, but its listen URLs use http.",
+          "Use https, or leave the flag out until you do.");
+    }
+  }
+
+  private void ignoreFiles(String reason) {
+    Stream.of("cert-file", "key-file", "trusted-ca-file", "auto-tls", "client-cert-file")
+        .forEach(flag -> flags.ignore(prefix() + flag, reason));
+  }
+
+  /** The files are read here first, so that errors name etcd's flags. */
+  private NodeFiles files() {
+    boolean isPeer = side.equals("peer");
+    String prefix = prefix();
+    String caFlag = prefix + "trusted-ca-file";
+    Optional<String> restriction = restriction();
     if (restriction.isPresent()) {
       plain.forEach(url -> flags.ignore(restriction.get(), "only at " + url));
     }

@@ -150,6 +150,71 @@ class PeerSettingsTest {
   }
 
   @Test
+  void andSwitchToHttpsOneAtATime() throws Exception {
+    tools.issue("ca", "ca", CA);
+    tools.issue("peer", "ca", TlsTools.BOTH, "subjectAltName=IP:127.0.0.1");
+    String certificates =
+        " --peer-cert-file peer.crt --peer-key-file peer.key --peer-trusted-ca-file ca.crt";
+    List<String> peers = List.of(address(), address(), address());
+    String cluster =
+        " --initial-cluster m0=http://%s,m1=http://%s,m2=http://%s".formatted(peers.toArray());
+    for (int i = 0; i < peers.size(); i++) {
+      members.add(start(i, "http://" + peers.get(i), cluster));
+    }
+    awaitAllServe("plain");
+    for (int i = 0; i < peers.size(); i++) {
+      restart(i, "http://" + peers.get(i), cluster + certificates);
+      awaitAllServe("certified" + i);
+    }
+    for (int i = 0; i < peers.size(); i++) {
+      String url = "https://" + peers.get(i);
+      String id =
+          tools
+              .curl(api(i) + "/v3/maintenance/status -d {}")
+              .replaceFirst("(?s).*\"member_id\":\"(\\d+).*", "$1");
+      call(
+          i,
+          "/v3/cluster/member/update -d {\"ID\":\"%s\",\"peerURLs\":[\"%s\"]}".formatted(id, url));
+      restart(i, url, cluster + certificates + " --peer-client-cert-auth");
+      awaitAllServe("secure" + i);
+      String list = tools.curl(api(2) + "/v3/cluster/member/list -d {\"linearizable\":true}");
+      assertEquals(i + 1, list.splitWithDelimiters("https://", -1).length / 2, list);
+    }
+  }
+
+  private static String api(int member) {
+    return "--unix-socket m" + member + ".sock http://localhost";
+  }
+
+  private Process start(int member, String peerUrl, String flags) throws IOException {
+    return tools.start(
+        "m" + member,
+        """
+        --listen-client-urls unix://%s --advertise-client-urls unix://%<s
+        --listen-peer-urls %s --initial-advertise-peer-urls %<s %s
+        """
+            .formatted(tools.file("m" + member + ".sock"), peerUrl, flags));
+  }
+
+  private void restart(int member, String peerUrl, String flags) throws Exception {
+    members.get(member).destroy();
+    members.get(member).waitFor();
+    members.set(member, start(member, peerUrl, flags));
+  }
+
+  private void call(int member, String request) throws Exception {
+    tools.await(members.get(member), "m" + member, api(member) + request);
+  }
+
+  /** Keys and roles take different ways to their leaders. */
+  private void awaitAllServe(String role) throws Exception {
+    for (int i = 0; i < members.size(); i++) {
+      call(i, PUT);
+      call(i, "/v3/auth/role/add -d {\"name\":\"%s-%d\"}".formatted(role, i));
+    }
+  }
+
+  @Test
   void aloneOnPortZeroAcrossARestart() throws Exception {
     for (int boot = 0; boot < 2; boot++) {
       members.add(

@@ -26,7 +26,12 @@ public record ClusterMember(
 
   /** The "host:port" of its node. */
   public String address() {
-    return peerUrl.substring(peerUrl.indexOf("//") + 2);
+    return peerUrl.substring(scheme().length());
+  }
+
+  /** The beginning of its peer URL, such as "https://". */
+  String scheme() {
+    return peerUrl.substring(0, peerUrl.indexOf("//") + 2);
   }
 
   /** The client URLs with port 0. Without any URL, a health check would skip the member. */
@@ -46,8 +51,8 @@ public record ClusterMember(
     return new ClusterMember(id, server, state, name, url, clientUrls);
   }
 
-  ClusterMember on(ServerRow row, String scheme) {
-    return new ClusterMember(id, row.id(), state, name, scheme + row.address(), clientUrls);
+  ClusterMember on(ServerRow row) {
+    return new ClusterMember(id, row.id(), state, name, scheme() + row.address(), clientUrls);
   }
 
   String encode() {

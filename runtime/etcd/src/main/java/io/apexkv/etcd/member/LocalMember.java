@@ -95,7 +95,7 @@ public final class LocalMember implements AutoCloseable {
     }
     MemberTable table = merge(report, settings.server, read().join());
     // An unchanged member restarts without the leader's map, because its link may be broken.
-    if (!table.lists(settings.server, settings.name, settings.clientUrls)) {
+    if (!table.lists(settings.server, settings.name, settings.scheme, settings.clientUrls)) {
       requireVoteAtFirstStart();
       table = update(this::publish);
     }
@@ -150,7 +150,7 @@ public final class LocalMember implements AutoCloseable {
                         own.server(),
                         own.state(),
                         settings.name,
-                        own.peerUrl(),
+                        settings.scheme + own.address(),
                         settings.clientUrls)))
         .orElse(table);
   }

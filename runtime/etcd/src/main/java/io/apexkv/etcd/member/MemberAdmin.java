@@ -31,6 +31,12 @@ public record MemberAdmin(LocalMember local) {
   /** Announces a member. It gets its server when it {@linkplain MemberJoin joins}. */
   public ClusterMember add(List<String> peerUrls, boolean isLearner) {
     String url = validUrl(peerUrls);
+    String scheme = local.settings().scheme();
+    if (!url.startsWith(scheme)) {
+      throw Status.INVALID_ARGUMENT
+          .withDescription("apexkv: a new member's peer URL must begin with " + scheme)
+          .asRuntimeException();
+    }
     ClusterMember added =
         new ClusterMember(
             ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
@@ -44,42 +50,32 @@ public record MemberAdmin(LocalMember local) {
     return added;
   }
 
-  private String validUrl(List<String> peerUrls) {
-    String scheme = local.settings().scheme();
+  private static String validUrl(List<String> peerUrls) {
     String url = peerUrls.size() == 1 ? peerUrls.getFirst() : "";
-    if (url.matches("https?://.+") && !url.startsWith(scheme)) {
-      throw Status.INVALID_ARGUMENT
-          .withDescription(
-              "apexkv: all peer URLs begin with "
-                  + scheme
-                  + ". To change that, restart all members together with their new URLs")
-          .asRuntimeException();
-    }
-    if (!url.matches(scheme + "[\\w.:\\[\\]-]{3,255}")
-        || Address.problem(url.substring(scheme.length())) != null) {
+    if (!url.matches("https?://[\\w.:\\[\\]-]{3,255}")
+        || Address.problem(url.substring(url.indexOf("//") + 2)) != null) {
       throw MemberTable.error(Status.INVALID_ARGUMENT, "given member URLs are invalid");
     }
     return url;
   }
 
-  /** Changes a member's peer URL. Once the member has joined, that URL is in the cluster map. */
+  /** Changes a member's peer URL. Once the member has joined, its address is in the cluster map. */
   public void move(long id, List<String> peerUrls) {
     String url = validUrl(peerUrls);
     update(
         table -> {
           ClusterMember moved = table.member(id).at(url);
           table.requireOwnAddress(moved);
-          if (moved.server() == 0) {
-            return table.with(moved);
-          }
           try {
-            local.changeMap(new MapChange.Move(moved.server(), moved.address()));
+            if (moved.server() != 0) {
+              local.changeMap(new MapChange.Move(moved.server(), moved.address()));
+            }
           } catch (UserMistake failed) {
             throw Status.FAILED_PRECONDITION
                 .withDescription("apexkv: " + failed.getMessage())
                 .asRuntimeException();
           }
-          return table;
+          return table.with(moved);
         });
     await(() -> local.table().member(id).peerUrl().equals(url));
   }

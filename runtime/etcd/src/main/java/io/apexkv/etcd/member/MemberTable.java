@@ -37,7 +37,7 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
   public static final String KEYSPACE = "etcd-members";
 
   /**
-   * @param scheme of peer URLs, such as "https://"
+   * @param scheme of the peer URLs of servers that have no row, such as "https://"
    */
   static MemberTable merge(
       ClusterMap map, Set<Integer> live, List<ClusterMember> stored, String scheme) {
@@ -51,7 +51,7 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
                 rows, row -> row.server() == 0 && row.address().equals(server.address()));
       }
       if (at >= 0) {
-        rows.set(at, rows.get(at).on(server, scheme));
+        rows.set(at, rows.get(at).on(server));
       } else {
         long id = (Mix.mix64(map.identity().lineage() + server.id()) >>> 1) | 1;
         rows.add(
@@ -73,10 +73,10 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
   }
 
   /** Whether a server has started before, and has published this name and these URLs. */
-  boolean lists(int server, String name, List<String> clientUrls) {
+  boolean lists(int server, String name, String scheme, List<String> clientUrls) {
     return ofServer(server)
         .filter(row -> !name.isEmpty() && row.name().equals(name))
-        .filter(row -> row.clientUrls().equals(clientUrls))
+        .filter(row -> row.scheme().equals(scheme) && row.clientUrls().equals(clientUrls))
         .isPresent();
   }
 

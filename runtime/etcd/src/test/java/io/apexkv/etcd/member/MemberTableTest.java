@@ -56,14 +56,15 @@ class MemberTableTest {
   void onlyAStartedAndUnchangedMemberIsListed() {
     List<String> urls = List.of("http://h:2379");
     MemberTable founded = founded(3, 1);
-    assertFalse(founded.lists(1, "", List.of()));
+    assertFalse(founded.lists(1, "", "http://", List.of()));
     long id = founded.ofServer(1).orElseThrow().id();
     MemberTable table =
         founded.with(new ClusterMember(id, 1, State.VOTER, "a", "http://h:1", urls));
-    assertTrue(table.lists(1, "a", urls));
-    assertFalse(table.lists(1, "b", urls));
-    assertFalse(table.lists(1, "a", List.of("http://h:12379")));
-    assertFalse(table.lists(4, "a", urls));
+    assertTrue(table.lists(1, "a", "http://", urls));
+    assertFalse(table.lists(1, "b", "http://", urls));
+    assertFalse(table.lists(1, "a", "http://", List.of("http://h:12379")));
+    assertFalse(table.lists(1, "a", "https://", urls));
+    assertFalse(table.lists(4, "a", "http://", urls));
   }
 
   @Test

@@ -386,7 +386,7 @@ final class Peers {
     }
     peer.link = null;
     transport.routes().peerDown(peer.node);
-    peer.lacksTls = role.link().hasTls() && role.link().session() == null;
+    peer.lacksTls = role.link().hasTls() && !role.isUp();
     if (role.isUp()) {
       kernel.peerDown(nowNanos, peer.node);
     }

@@ -105,9 +105,14 @@ public final class ServerTls {
    * PeerTrustManager}. Without a CA it only encrypts, and every caller is anonymous.
    */
   public ServerTls(NodeCertificate peerCertificate, PeerPolicy policy) {
-    peers = TlsMode.REQUIRE;
+    this(peerCertificate, policy, TlsMode.REQUIRE);
+  }
+
+  /** With {@link TlsMode#PREFER}, it accepts plain text too, from servers and clients. */
+  public ServerTls(NodeCertificate peerCertificate, PeerPolicy policy, TlsMode mode) {
+    peers = mode;
     cluster = null;
-    clients = TlsMode.REQUIRE;
+    clients = mode;
     checksClients = !peerCertificate.clientCas().isEmpty();
     peerPolicy = policy;
     etcdPolicy = policy.certificates();
