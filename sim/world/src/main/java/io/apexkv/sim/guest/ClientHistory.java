@@ -7,8 +7,8 @@ import io.apexkv.kernel.base.Nullable;
  * linearizable. Each key is a register with compare-and-swap.
  *
  * <p>Begin an operation before you send its first request, and end it at most once. An operation
- * that never ends counts as unknown. Two values are equal if their {@code toString} is. {@code
- * null} means that a key has no value, as at first.
+ * that never ends counts as unknown. Two values are equal if their {@code toString} is; arrays and
+ * buffers count by their contents. {@code null} means that a key has no value, as at first.
  */
 public interface ClientHistory {
 

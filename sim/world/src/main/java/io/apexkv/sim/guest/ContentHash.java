@@ -5,6 +5,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -75,14 +76,23 @@ final class ContentHash {
 
   private static long ofRecord(Record record) {
     long hash = of(record.getClass().getName());
-    for (Method accessor : ACCESSORS.get(record.getClass())) {
-      try {
-        hash = then(hash, accessor.invoke(record));
-      } catch (ReflectiveOperationException failed) {
-        throw new IllegalArgumentException("cannot read a message with " + accessor, failed);
-      }
+    for (Object component : componentsOf(record)) {
+      hash = then(hash, component);
     }
     return hash;
+  }
+
+  /** Empty if the record's module is closed to us. */
+  static List<Object> componentsOf(Record record) {
+    List<Object> components = new ArrayList<>();
+    for (Method accessor : ACCESSORS.get(record.getClass())) {
+      try {
+        components.add(accessor.invoke(record));
+      } catch (ReflectiveOperationException failed) {
+        throw new IllegalArgumentException("cannot read a record with " + accessor, failed);
+      }
+    }
+    return components;
   }
 
   private static long then(long hash, @Nullable Object part) {

@@ -107,7 +107,7 @@ final class GuestClient<M> implements ClientContext<M>, ClientPort {
 
   private void later(Duration delay, Runnable action) {
     run.step();
-    world.queue().after(delay.toNanos(), Event.of(() -> call(action)));
+    world.queue().after(GuestRun.nanosOf(delay), Event.of(() -> call(action)));
   }
 
   private void call(Runnable action) {

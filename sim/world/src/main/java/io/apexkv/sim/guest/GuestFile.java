@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A guest's file on the simulated disk. The process has a copy of it in memory, and writes changed
@@ -26,6 +28,9 @@ final class GuestFile implements DurableFile {
   private final Runnable onSync;
   private final byte[] content;
   private final BitSet changedPages = new BitSet();
+
+  /** The pages as they were at the last call of sync, which must not cover later writes. */
+  private final SortedMap<Integer, byte[]> capturedPages = new TreeMap<>();
 
   /** Actions that wait for the sync of the next round, and for that of this round. */
   private List<Runnable> nextRound = new ArrayList<>();
@@ -63,16 +68,24 @@ final class GuestFile implements DurableFile {
     thisRound = nextRound;
     nextRound = new ArrayList<>();
     needsSync = !thisRound.isEmpty();
-    changedPages.stream().forEach(this::writePage);
-    changedPages.clear();
+    if (!needsSync) {
+      captureChangedPages();
+    }
+    capturedPages.forEach(this::writePage);
+    capturedPages.clear();
     syncIfWritten();
   }
 
-  private void writePage(int page) {
+  private void captureChangedPages() {
+    changedPages.stream()
+        .forEach(page -> capturedPages.put(page, read(page * PAGE_BYTES, PAGE_BYTES)));
+    changedPages.clear();
+  }
+
+  private void writePage(int page, byte[] bytes) {
     int offset = page * PAGE_BYTES;
     underWay++;
-    host.diskWrite(
-        ++tickets, FILE, offset, ByteBuffer.wrap(read(offset, PAGE_BYTES)), 0, PAGE_BYTES, false);
+    host.diskWrite(++tickets, FILE, offset, ByteBuffer.wrap(bytes), 0, PAGE_BYTES, false);
   }
 
   private void syncIfWritten() {
@@ -104,6 +117,7 @@ final class GuestFile implements DurableFile {
   @Override
   public void sync(Runnable then) {
     onSync.run();
+    captureChangedPages();
     nextRound.add(then);
   }
 }

@@ -111,7 +111,7 @@ final class GuestJournal {
   }
 
   private long value(@Nullable Object value) {
-    return value == null ? History.ABSENT : values.id(ByteString.of(value.toString()));
+    return value == null ? History.ABSENT : values.id(ByteString.of(ValueText.of(value)));
   }
 
   /** One operation. A client sees only the interface of its kind. */

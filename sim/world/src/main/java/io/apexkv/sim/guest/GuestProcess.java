@@ -156,7 +156,7 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
   @Override
   public void after(Duration delay, Runnable action) {
     run.step();
-    timers.add(new Timer(monotonicNanos + delay.toNanos(), timersSoFar++, action));
+    timers.add(new Timer(monotonicNanos + GuestRun.nanosOf(delay), timersSoFar++, action));
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -258,13 +259,18 @@ final class GuestRun<M, G extends Guest<M>> {
     return (int) prng.below(bound);
   }
 
+  /** A delay that means "never" must not overflow the clock. */
+  static long nanosOf(Duration delay) {
+    return Math.min(TimeUnit.NANOSECONDS.convert(delay), Long.MAX_VALUE / 4);
+  }
+
   /** Runs the user's code. What it throws names the check, so shrinking keeps to the same kind. */
   static void guarded(String who, Runnable code) {
     try {
       code.run();
     } catch (Violation | EndlessRun found) {
       throw found;
-    } catch (RuntimeException | AssertionError bug) {
+    } catch (RuntimeException | AssertionError | StackOverflowError bug) {
       throw new Violation(bug.getClass().getSimpleName(), who, bug);
     }
   }

@@ -240,7 +240,8 @@ public final class Simulation<M, G extends Guest<M>> {
    * @throws IllegalArgumentException if the plan is not one for this simulation
    */
   public Passed replay(String plan) {
-    Scenario scenario = ScenarioReader.read("the plan", "# " + name + "\n" + plan.stripIndent());
+    String lines = plan.replaceFirst("^\uFEFF", "").stripIndent();
+    Scenario scenario = ScenarioReader.read("the plan", "# " + name + "\n" + lines);
     require(scenario.script().isEmpty(), "a plan has settings, faults and strikes", "steps");
     Plan read = scenario.plan();
     int planned = read.cluster().nodes();

@@ -229,6 +229,38 @@ class SimulationTest {
     assertEquals(3, simulation.run(1, 3).idleRuns());
   }
 
+  private Simulation<Object, Toy> writesAndReads(Object written, Object read) {
+    return toys(_ -> {})
+        .clients(
+            1,
+            client -> {
+              client.history().write("x", written).ok();
+              client.history().read("x").ok(read);
+            });
+  }
+
+  @Test
+  void aHistoryComparesBytesByTheirContents() {
+    List<Function<byte[], Object>> wrappings = new ArrayList<>(wrappings().subList(0, 4));
+    wrappings.add(bytes -> new Parcel(List.of(Map.of("key", Optional.of(ByteBuffer.wrap(bytes))))));
+    for (Function<byte[], Object> wrap : wrappings) {
+      Object written = wrap.apply(new byte[] {1, 0});
+      writesAndReads(written, wrap.apply(new byte[] {1, 0})).replay(CALM);
+      Simulation<Object, Toy> wrong = writesAndReads(written, wrap.apply(new byte[] {0, 31}));
+      assertSays("0x001f", fails("linearizable", () -> wrong.replay(CALM)));
+    }
+  }
+
+  @Test
+  void aTimerThatMeansNeverDoesNotFire() {
+    toys(toy -> {
+          toy.node.after(Duration.ofNanos(Long.MAX_VALUE), () -> toy.leads = true);
+          toy.node.after(Duration.ofSeconds(Long.MAX_VALUE), () -> toy.leads = true);
+        })
+        .invariant("never", all -> all.stream().noneMatch(toy -> toy.leads))
+        .replay("\uFEFF" + CALM);
+  }
+
   @Test
   void whatAGuestThrowsIsTheCause() {
     Counterexample thrown =
@@ -237,6 +269,12 @@ class SimulationTest {
     assertSays("nodes have the ids 1 to 3, there is no 4", thrown);
     assertSays("to 0 faults", thrown);
     fails("AssertionFailedError", () -> toys(_ -> assertEquals(1, 2)).replay(CALM));
+    Simulation<Object, Toy> recurses =
+        toys(
+            _ -> {
+              throw new StackOverflowError();
+            });
+    fails("StackOverflowError", () -> recurses.replay(CALM));
   }
 
   @Test
@@ -356,6 +394,27 @@ class SimulationTest {
       assertEquals(null, new GuestRun<>(simulation, simulation.plan(seed)).run().failure());
       assertTrue(synced[1] > 0);
     }
+  }
+
+  @Test
+  void aSyncDoesNotCoverALaterWrite() {
+    Set<Byte> found = new TreeSet<>();
+    for (int seed = 1; seed <= 20; seed++) {
+      boolean[] wasSynced = {false};
+      toys(toy -> {
+            DurableFile file = toy.node.file();
+            if (wasSynced[0]) {
+              found.add(file.read(0, 1)[0]);
+            } else {
+              file.write(0, new byte[] {1});
+              file.sync(() -> wasSynced[0] = true);
+              file.write(0, new byte[] {2});
+            }
+          })
+          .nodes(1)
+          .replay("seed " + seed + "\nnodes 1\n" + CALM + "fault power-loss on 1 from 50ms");
+    }
+    assertEquals(Set.of((byte) 1, (byte) 2), found);
   }
 
   private static void counts(Toy toy, int[] synced) {
