@@ -159,11 +159,14 @@ final class Moves {
     return survey.areWell(holders) ? takers(holders, from, survey.crowd(holders, from)) : 0;
   }
 
-  /** Lets a learner vote in place of a replica that is dead, or that shares its zone. */
+  /**
+   * Lets a learner vote in place of a replica that is dead or shares its zone, and follows the
+   * policy's list.
+   */
   private @Nullable Assignment mendVotes() {
     for (Settled partition : survey.settled) {
       List<Row> target = partition.assignment().target();
-      if (target.getLast().isLearner()) {
+      if (target.getLast().isLearner() || !survey.map.policy().voters().isEmpty()) {
         List<Row> better = Votes.give(target, survey);
         if (!better.equals(target) && survey.hasMajority(better)) {
           int place = survey.place(better.getLast());

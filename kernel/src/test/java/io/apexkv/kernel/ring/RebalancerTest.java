@@ -123,6 +123,13 @@ class RebalancerTest {
     three.rest();
     assertEquals(List.of(1, 2, 3, 5), three.voters(0));
     assertEquals(List.of(1, 2, 3, 5), three.voters(1));
+
+    assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 3, 4, 5)));
+    three.rest();
+    assertTrue(three.ask(fiveCopiesWithVoters(2, 4)));
+    three.rest();
+    assertEquals(List.of(2, 4), three.voters(0));
+    assertEquals(List.of(2, 4), three.voters(1));
   }
 
   @Test

@@ -21,7 +21,7 @@ import java.util.List;
  * few others. A gone server has halted, unless nobody has a connection with it to tell it.
  *
  * <p>At no time does a partition lose a voter that it needs for its copies, unless another one
- * takes its place.
+ * takes its place. A policy that lists its voters needs only its minimum of voters.
  */
 public final class SettledPlacement extends Oracle {
   /** By partition: the fewest voters that its target may have now. */
@@ -40,7 +40,12 @@ public final class SettledPlacement extends Oracle {
       return;
     }
     version = newVersion;
-    long wanted = odd(map.policy().copies());
+    ClusterMap.Policy policy = map.policy();
+    long wanted =
+        odd(
+            policy.voters().isEmpty()
+                ? policy.copies()
+                : Math.min(policy.copies(), policy.minVoters()));
     for (Assignment group : map.partitions()) {
       long voters = group.target().stream().filter(Configuration.Row::votes).count();
       long least = wasGivenUp(group, map) ? 0 : Math.min(leastVoters.get(group.group()), wanted);
