@@ -134,9 +134,7 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
       long revision,
       Consumer<List<KeyVersion>> pages,
       HistoryCallback<RangeResult> then) {
-    RangePaginator paginator = new RangePaginator(this, query, then);
-    paginator.pinRevision(revision, RevisionClause.WHOLE);
-    paginator.stream(pages);
+    new PinnedRange(query, revision, RevisionClause.WHOLE).stream(this, pages, then);
   }
 
   /**
@@ -144,7 +142,18 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
    * comparisons are evaluated before it is sent, so later calls may overtake it.
    */
   public void run(HistoryStep step, HistoryCallback<StepResult> then) {
-    new TransactionCall(this, step, then).begin();
+    new TransactionCall(this, step, null, then).begin();
+  }
+
+  /**
+   * Like {@link #run}, but leaves large reads to the caller. Their results have no {@link
+   * StepResult#found}.
+   *
+   * @param deferred gets those reads in the order of their steps, before the result is delivered
+   */
+  public void runDeferringReads(
+      HistoryStep step, Consumer<PinnedRange> deferred, HistoryCallback<StepResult> then) {
+    new TransactionCall(this, step, deferred, then).begin();
   }
 
   /** Discards the history before a revision. Yields the current revision. */

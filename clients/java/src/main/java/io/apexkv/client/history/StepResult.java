@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param revision the keyspace's revision after this step
  * @param changes how many keys the step has set or deleted
- * @param found the result of a Read; else null
+ * @param found the result of a Read that was not deferred; else null
  * @param held for an If, whether its comparisons held; else true
  * @param results for an If, the results of the branch that ran
  */

@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Runs one MVCC transaction. The response has the branches taken, the change count after each step,
@@ -19,8 +20,11 @@ final class TransactionCall {
   private final HistoryStep root;
   private final HistoryCallback<StepResult> then;
 
-  /** The results of the completed reads, in order. */
-  private final List<RangeResult> found = new ArrayList<>();
+  /** Takes the reads that the response does not complete; null to send them. */
+  private final @Nullable Consumer<PinnedRange> deferred;
+
+  /** The results of the completed reads, in order; null for a deferred read. */
+  private final List<@Nullable RangeResult> found = new ArrayList<>();
 
   /** The key and value bytes read so far. They count against the size limit of each later read. */
   private long foundBytes;
@@ -32,9 +36,14 @@ final class TransactionCall {
   private int reads;
   private int changes;
 
-  TransactionCall(HistoryCalls calls, HistoryStep root, HistoryCallback<StepResult> then) {
+  TransactionCall(
+      HistoryCalls calls,
+      HistoryStep root,
+      @Nullable Consumer<PinnedRange> deferred,
+      HistoryCallback<StepResult> then) {
     this.calls = calls;
     this.root = root;
+    this.deferred = deferred;
     this.then = then;
   }
 
@@ -161,10 +170,16 @@ final class TransactionCall {
     return changes == 0 && reply.number() > 0 ? reply.revision() - 1 : reply.revision();
   }
 
-  /** Returns true if an inline page has completed the read. */
+  /** Returns true if an inline page has completed the read, or if the read is deferred. */
   private boolean read(RangeQuery query, HistoryReply reply) {
     HistoryReply first = reads < inlinePages.size() ? inlinePages.get(reads) : null;
     boolean isInline = first != null && first.isLastPage();
+    int position = changes == 0 || changes == reply.number() ? RevisionClause.WHOLE : changes;
+    if (!isInline && deferred != null) {
+      deferred.accept(new PinnedRange(query, revision(reply), position));
+      found.add(null);
+      return true;
+    }
     HistoryCallback<RangeResult> next =
         HistoryCallback.of(
             result -> {
@@ -177,10 +192,9 @@ final class TransactionCall {
               }
             },
             failure -> then.failed(reply.number() == 0 ? failure : applied(reply, failure)));
-    boolean isWhole = changes == 0 || changes == reply.number();
     RangePaginator pages =
         new RangePaginator(calls, query.mostBytes(query.mostBytes() - foundBytes), next);
-    pages.pinRevision(revision(reply), isWhole ? RevisionClause.WHOLE : changes);
+    pages.pinRevision(revision(reply), position);
     if (first == null) {
       pages.begin();
     } else {

@@ -1,0 +1,40 @@
+package io.apexkv.client.history;
+
+import io.apexkv.kernel.wire.RevisionClause;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A range read that can be repeated with the same result. Once pinned, it counts as in flight, so
+ * it also works within the grace period after a compaction.
+ *
+ * @param revision the keyspace's revision when the read began; 0 if it is not pinned yet
+ * @param position how many changes of that revision the read sees
+ */
+public record PinnedRange(RangeQuery query, long revision, int position) {
+
+  /** A read that is not pinned yet. */
+  public static PinnedRange of(RangeQuery query) {
+    return new PinnedRange(query, 0, RevisionClause.WHOLE);
+  }
+
+  /** Pins the read to the revision of its result. */
+  public PinnedRange pin(RangeResult result) {
+    return new PinnedRange(query, result.revision(), position);
+  }
+
+  /** Another query of the same state. */
+  public PinnedRange with(RangeQuery newQuery) {
+    return new PinnedRange(newQuery, revision, position);
+  }
+
+  /** See {@link HistoryCalls#stream}. */
+  public void stream(
+      HistoryCalls calls, Consumer<List<KeyVersion>> pages, HistoryCallback<RangeResult> then) {
+    RangePaginator paginator = new RangePaginator(calls, query, then);
+    if (revision != 0) {
+      paginator.pinRevision(revision, position);
+    }
+    paginator.stream(pages);
+  }
+}
