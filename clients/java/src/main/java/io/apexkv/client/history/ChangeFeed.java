@@ -62,6 +62,21 @@ public final class ChangeFeed {
     return bufferedBytes;
   }
 
+  /** A new feed at a revision that this feed has begun, so the grace period applies to it too. */
+  ChangeFeed rewoundTo(long begun) {
+    ChangeFeed again = new ChangeFeed(calls, keys, begun, withPrevious);
+    again.hasBegun = true;
+    return again;
+  }
+
+  /** Removes and returns the changes of the partially received revision. */
+  List<KeyChange> takeBuffered() {
+    List<KeyChange> changes = List.copyOf(buffered);
+    buffered.clear();
+    bufferedBytes = 0;
+    return changes;
+  }
+
   /** If the heap is full, the next request starts again at the first undelivered revision. */
   private ChangeBatch takeOrRewind(HistoryReply page) {
     long undelivered = revision;

@@ -1,5 +1,8 @@
 package io.apexkv.client.history;
 
+import io.apexkv.kernel.base.Nullable;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
@@ -39,6 +42,12 @@ public final class HubStream {
   /** The pending progress notification must report at least this revision. */
   private long minProgressRevision;
 
+  /** The watch that is delivering a revision in parts, which nothing may come between. */
+  private @Nullable HubWatch lockOwner;
+
+  /** The actions whose turn has come while the stream was locked. */
+  private final Queue<Runnable> postponed = new ArrayDeque<>(0);
+
   private boolean isClosed;
 
   HubStream(WatchHub hub, long serial, Listener listener) {
@@ -73,17 +82,42 @@ public final class HubStream {
   public void inTurn(LongConsumer action) {
     hub.inTurn(
         revision -> {
-          if (!isClosed) {
-            action.accept(revision);
-          }
+          postponed.add(() -> action.accept(revision));
+          runPostponed();
         });
+  }
+
+  private void runPostponed() {
+    while (!isClosed && lockOwner == null && !postponed.isEmpty()) {
+      postponed.remove().run();
+    }
+  }
+
+  void lock(HubWatch watch) {
+    lockOwner = watch;
+  }
+
+  boolean isLockedAgainst(HubWatch watch) {
+    return lockOwner != null && !lockOwner.equals(watch);
+  }
+
+  void unlock(HubWatch watch) {
+    if (watch.equals(lockOwner)) {
+      lockOwner = null;
+      unpark();
+      runPostponed();
+    }
   }
 
   /** Signals that the stream has become writable. */
   public void resume() {
+    unpark();
+    hub.advance();
+  }
+
+  private void unpark() {
     parked.forEach(hub.unsynced::requeue);
     parked.clear();
-    hub.advance();
   }
 
   /** Closes the stream. No listener is called afterwards. */

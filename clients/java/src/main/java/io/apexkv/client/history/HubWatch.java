@@ -1,5 +1,6 @@
 package io.apexkv.client.history;
 
+import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -31,6 +32,16 @@ public final class HubWatch {
      */
     void changed(List<KeyChange> changes, long complete);
 
+    /**
+     * Announces a revision that is too large to buffer. Until the result is finished or the watch
+     * ends, the stream and its other watches get no changes, progress or actions.
+     *
+     * @return null to end the watch as TOO_LARGE
+     */
+    default @Nullable LargeRevision changedInParts(long revision) {
+      return null;
+    }
+
     /** The watch has received all its changes up to this revision, and none beyond. */
     default void progressed(long revision) {}
 
@@ -39,6 +50,22 @@ public final class HubWatch {
      * TOO_LARGE. In both cases a new watch can start at {@link HistoryFailure#floor}.
      */
     void ended(HistoryFailure failure);
+  }
+
+  /**
+   * Receives the changes of one revision twice, in parts that may be empty, and only as fast as the
+   * stream is writable. A compaction in between may remove their previous versions.
+   */
+  public interface LargeRevision {
+
+    /** Takes a part of the first pass. */
+    void measure(List<KeyChange> part);
+
+    /** Takes a part of the second pass. */
+    void send(List<KeyChange> part);
+
+    /** Called after the second pass. */
+    void finish();
   }
 
   final HubStream stream;
@@ -56,6 +83,11 @@ public final class HubWatch {
 
   /** This watch's changes from the all-keys batch that the hub is dispatching. */
   private List<KeyChange> collected = new ArrayList<>();
+
+  // Set while the next revision is delivered in parts. The feed is kept between turns.
+  private @Nullable LargeRevision large;
+  private @Nullable ChangeFeed largeFeed;
+  private boolean isMeasured;
 
   private boolean isSynced;
   private boolean isIdle = true;
@@ -88,6 +120,69 @@ public final class HubWatch {
     hub.unsynced.remove(this);
     stream.parked.remove(this);
     stream.watches.remove(this);
+    stream.unlock(this);
+  }
+
+  boolean isWritable() {
+    return !stream.isLockedAgainst(this) && stream.listener.isWritable();
+  }
+
+  /** Whether it can take whole revisions that were read for other watches. */
+  boolean takesBatches() {
+    return large == null && isWritable();
+  }
+
+  /** The feed for the next turn of an unsynced watch. */
+  ChangeFeed feed() {
+    return largeFeed != null
+        ? largeFeed
+        : hub.calls.changes(query.keys(), next, query.withPrevious());
+  }
+
+  /** Starts to deliver the next revision in parts; false if the listener takes no parts. */
+  boolean tryBeginParts(ChangeFeed feed) {
+    large = listener.changedInParts(next);
+    if (large != null) {
+      largeFeed = feed.rewoundTo(next);
+      isMeasured = false;
+      stream.lock(this);
+      hub.unsynced.add(this);
+    }
+    return large != null;
+  }
+
+  /** Takes a page of a large revision; false if none is being delivered. */
+  boolean tryTakePart(ChangeFeed feed, ChangeBatch batch) {
+    LargeRevision receiver = large;
+    if (receiver == null) {
+      return false;
+    }
+    boolean isLast = batch.complete() >= next;
+    List<KeyChange> part =
+        isLast
+            ? batch.changes().stream().filter(each -> each.version().revision() == next).toList()
+            : feed.takeBuffered();
+    if (isMeasured) {
+      receiver.send(part);
+    } else {
+      receiver.measure(part);
+    }
+    if (isLast && isMeasured) {
+      receiver.finish();
+      large = null;
+      largeFeed = null;
+      isIdle = false;
+      next++;
+      syncOrQueue();
+      stream.unlock(this);
+      return true;
+    }
+    if (isLast) {
+      isMeasured = true;
+      largeFeed = feed.rewoundTo(next);
+    }
+    hub.unsynced.add(this);
+    return true;
   }
 
   long next() {
@@ -109,8 +204,8 @@ public final class HubWatch {
 
   void end(HistoryFailure failure) {
     if (!hasEnded) {
+      listener.ended(failure); // first, because the cancellation unlocks the stream
       cancel();
-      listener.ended(failure);
     }
   }
 
@@ -126,7 +221,7 @@ public final class HubWatch {
 
   void sendCollected(long complete) {
     List<KeyChange> changes = takeCollected();
-    if (stream.listener.isWritable()) {
+    if (isWritable()) {
       send(changes, complete);
     } else {
       leaveTail();
@@ -136,7 +231,7 @@ public final class HubWatch {
   /** Delivers the collected changes to a queued unsynced watch. */
   void catchUpWithCollected(long complete) {
     List<KeyChange> changes = takeCollected();
-    if (stream.listener.isWritable()) {
+    if (takesBatches()) {
       hub.unsynced.remove(this);
       send(changes, complete);
       syncOrQueue();
@@ -181,7 +276,7 @@ public final class HubWatch {
   }
 
   void notifyIfIdle() {
-    if (query.wantsProgress() && isIdle && isAtTail() && stream.listener.isWritable()) {
+    if (query.wantsProgress() && isIdle && isAtTail() && isWritable()) {
       listener.progressed(hub.complete());
     }
     isIdle = true;

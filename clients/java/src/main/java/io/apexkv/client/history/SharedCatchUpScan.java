@@ -29,7 +29,7 @@ final class SharedCatchUpScan {
     }
     long first = Long.MAX_VALUE;
     for (HubWatch watch : waiting) {
-      if (watch.next() < first && watch.next() != skipped && watch.stream.listener.isWritable()) {
+      if (watch.next() < first && watch.next() != skipped && watch.takesBatches()) {
         first = watch.next();
       }
     }

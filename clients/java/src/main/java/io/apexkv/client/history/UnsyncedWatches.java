@@ -6,7 +6,8 @@ import java.util.TreeSet;
 /**
  * Catches up the watches that are behind the tail of a {@link WatchHub}, like etcd's unsynced
  * watchers. They read round-robin, a few at a time. Each turn has its own feed, and ends with the
- * first batch that completes a revision.
+ * first batch that completes a revision. A revision that is too large to buffer takes one turn for
+ * each page.
  */
 final class UnsyncedWatches {
 
@@ -40,12 +41,11 @@ final class UnsyncedWatches {
     while (feeds < hub.settings.mostFeeds() && !waiting.isEmpty()) {
       HubWatch watch = waiting.first();
       remove(watch);
-      if (!watch.stream.listener.isWritable()) {
+      if (!watch.isWritable()) {
         watch.stream.parked.add(watch);
       } else if (!watch.trySync()) {
         feeds++;
-        read(
-            watch, hub.calls.changes(watch.query.keys(), watch.next(), watch.query.withPrevious()));
+        read(watch, watch.feed());
       }
     }
     sharedScan.serve();
@@ -62,11 +62,19 @@ final class UnsyncedWatches {
 
   private void take(HubWatch watch, ChangeFeed feed, ChangeBatch batch) {
     long maxBytes = hub.settings.mostRevisionBytes();
-    if (!watch.hasEnded() && batch.complete() >= watch.next()) {
+    if (watch.hasEnded() || watch.tryTakePart(feed, batch)) {
+      endTurn();
+    } else if (watch.stream.isLockedAgainst(watch)) {
+      readLater(watch);
+    } else if (batch.complete() >= watch.next()) {
       share(watch, batch);
       watch.catchUp(batch);
       endTurn();
-    } else if (feed.bufferedBytes() > maxBytes) {
+    } else if (feed.bufferedBytes() <= maxBytes) {
+      read(watch, feed);
+    } else if (watch.tryBeginParts(feed)) {
+      endTurn();
+    } else {
       watch.end(
           new HistoryFailure(
               HistoryFailure.Reason.FAILED,
@@ -78,15 +86,19 @@ final class UnsyncedWatches {
               batch.revision(),
               watch.next() + 1));
       endTurn();
-    } else {
-      read(watch, feed);
     }
+  }
+
+  /** Ends a turn whose result the stream can't take now. */
+  private void readLater(HubWatch watch) {
+    requeue(watch);
+    endTurn();
   }
 
   /** Many watches of the same keys tend to fall behind together. */
   private void share(HubWatch reader, ChangeBatch batch) {
     for (HubWatch other : waiting.stream().filter(each -> each.canShare(reader, batch)).toList()) {
-      if (other.stream.listener.isWritable()) {
+      if (other.takesBatches()) {
         remove(other);
         other.catchUp(batch);
       }
@@ -94,9 +106,11 @@ final class UnsyncedWatches {
   }
 
   private void fail(HubWatch watch, ChangeFeed feed, HistoryFailure failure) {
-    // Oversized range bounds fail permanently. Retries would keep this feed from other watches.
-    if (failure.reason() == HistoryFailure.Reason.COMPACTED
+    if (!watch.hasEnded() && watch.stream.isLockedAgainst(watch)) {
+      readLater(watch);
+    } else if (failure.reason() == HistoryFailure.Reason.COMPACTED
         || ErrorWord.TOO_LARGE.matches(failure.message())) {
+      // Oversized range bounds fail permanently. Retries would keep this feed from other watches.
       watch.end(failure);
       endTurn();
     } else {

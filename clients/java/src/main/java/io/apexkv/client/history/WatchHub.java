@@ -24,7 +24,8 @@ public final class WatchHub {
    *
    * @param waitMillis the tail's long-poll timeout; see {@link ChangeFeed#next}
    * @param mostFeeds how many unsynced watches read concurrently
-   * @param mostRevisionBytes a watch fails with TOO_LARGE if it must buffer more of one revision
+   * @param mostRevisionBytes the most that a watch buffers of one revision; see {@link
+   *     HubWatch.Listener#changedInParts}
    * @param progressTicks the interval of progress notifications to idle watches that want them
    * @param silentTicks the time without a response after which the leader counts as lost
    */

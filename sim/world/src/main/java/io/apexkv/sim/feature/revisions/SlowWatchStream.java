@@ -184,6 +184,30 @@ final class SlowWatchStream implements HubStream.Listener {
       fill();
     }
 
+    /** Watches without previous versions end as TOO_LARGE instead. */
+    @Override
+    public HubWatch.@Nullable LargeRevision changedInParts(long revision) {
+      if (!query.withPrevious()) {
+        return null;
+      }
+      List<KeyChange> changes = new ArrayList<>();
+      return new HubWatch.LargeRevision() {
+        @Override
+        public void measure(List<KeyChange> part) {}
+
+        @Override
+        public void send(List<KeyChange> part) {
+          changes.addAll(part);
+          fill();
+        }
+
+        @Override
+        public void finish() {
+          changed(changes, revision);
+        }
+      };
+    }
+
     @Override
     public void progressed(long revision) {
       MvccCheck.PROGRESS.require(
