@@ -65,6 +65,9 @@ class EndpointCallsTest {
 
   private static final String LARGE = "x".repeat(256 << 10);
 
+  /** The scrape itself holds some memory. */
+  private static final String NEARLY_NO_CALL_MEMORY = "(?s).*call_memory_bytes \\d{1,4}\\.0\n.*";
+
   private static NodeWithEndpoint own;
   private static RawEtcd client;
 
@@ -169,30 +172,17 @@ class EndpointCallsTest {
   }
 
   @Test
-  void whatExceedsTheMemoryIsRefusedAndOthersGoOn() throws Exception {
-    putLarge("big/a", 16);
+  void aSortedRangeWaitsForMemoryAndOthersGoOn() throws Exception {
+    putLarge("big/a", 15);
     putLarge("big/b", 12);
     try (EtcdEndpoint small = own.anotherEndpoint("--call-memory=8m");
-        RawEtcd its = new RawEtcd(small.url());
-        RawWatches keys = its.watch(watching("big/"));
-        RawWatches values = its.watch(watching("big/").setPrevKv(true))) {
-      String ofAll = statusOf(() -> its.kv.range(descending("big/")));
-      assertTrue(ofAll.startsWith("RESOURCE_EXHAUSTED: apexkv: the call needs over"), ofAll);
-
+        RawEtcd its = new RawEtcd(small.url())) {
       var unread = withUnreadAnswer(its, descending("big/a"));
       var second = KVGrpc.newFutureStub(its.channel).range(descending("big/b"));
       eventually(() -> RawEtcd.get(small.url() + "/metrics").contains("waiting_calls 1.0"));
-      assertEquals(28, its.count("big/"));
+      assertEquals(27, its.count("big/"));
       unread.cancel("enough", null);
       assertEquals(12, second.get().getKvsCount());
-
-      assertEquals(
-          "UNAVAILABLE: etcdserver: request timed out",
-          statusOf(() -> its.delete("big/", true)),
-          "it was applied, so it must not look refused");
-      WatchResponse deleted = keys.next();
-      assertEquals(28, deleted.getEventsCount());
-      assertEquals(deleted.getHeader().getRevision() + 1, values.next().getCompactRevision());
     }
   }
 
@@ -225,14 +215,14 @@ class EndpointCallsTest {
 
   @Test
   void aListThatIsGivenUpFreesItsMemory() throws Exception {
-    long listed = putLarge("left/", 23).getLast();
+    long listed = putLarge("left/", 5).getLast();
     try (EtcdEndpoint small = own.anotherEndpoint("--call-memory=8m");
         RawEtcd its = new RawEtcd(small.url())) {
       RangeRequest.Builder request = range("left/").setRevision(listed).setLimit(1);
       for (int page = 0; page < 3; page++) {
         request.setKey(its.kv.range(request.build()).getKvs(0).getKey().concat(bytes("\0")));
       }
-      eventually(() -> statusOf(() -> its.kv.range(descending("left/"))).equals("OK"));
+      eventually(() -> RawEtcd.get(small.url() + "/metrics").matches(NEARLY_NO_CALL_MEMORY));
     }
   }
 

@@ -3,6 +3,7 @@ package io.apexkv.etcd.gateway;
 import com.google.protobuf.Message;
 import io.apexkv.etcd.service.InboundStream;
 import io.apexkv.etcd.service.OutboundStream;
+import io.apexkv.etcd.service.ReplyParts;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.MethodDescriptor;
@@ -27,8 +28,8 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
 
   private boolean hasReplied;
 
-  /** What closes a reply that is sent in parts; null for other replies. */
-  private @Nullable String suffix;
+  /** The last reply that was sent in parts. */
+  private @Nullable JsonParts parts;
 
   private GatewayCall(
       GatewayRoutes route, boolean isStream, List<Q> requests, Consumer<R> printer) {
@@ -99,18 +100,14 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
     hasReplied = true;
   }
 
-  /** Splices the array of each part into the object of the first part. */
   @Override
-  public Consumer<R> sendInParts(R first, int totalBytes) {
-    String head = GatewayJson.of(first);
-    answer.part(head.substring(0, head.length() - 1));
-    suffix = "}";
-    return part -> {
-      String json = GatewayJson.of(part);
-      int from = "}".equals(suffix) ? 1 : json.indexOf('[') + 1;
-      answer.part("," + json.substring(from, json.lastIndexOf(']')));
-      suffix = "]}";
-    };
+  public ReplyParts sendInParts(int totalBytes) {
+    parts =
+        isStream
+            ? new JsonParts(
+                text -> answer.beginLine(HttpResponseStatus.OK, text), "{\"result\":", "}\n")
+            : new JsonParts(answer::part, "", "");
+    return parts;
   }
 
   @Override
@@ -125,16 +122,15 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
   }
 
   private void writeEnd(Status status) {
-    if (isStream) {
+    if (parts != null && !parts.isClosed()) {
+      answer.abort();
+    } else if (isStream) {
       if (!status.isOk()) {
         answer.line(GatewayErrors.httpStatus(status), GatewayErrors.line(status));
       }
       answer.endLines();
-    } else if (suffix != null && status.isOk()) {
-      answer.part(suffix);
+    } else if (parts != null) {
       answer.endLines();
-    } else if (suffix != null) {
-      answer.abort();
     } else if (!hasReplied) {
       answer.fail(status);
     }

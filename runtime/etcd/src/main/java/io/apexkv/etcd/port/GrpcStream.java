@@ -1,5 +1,7 @@
 package io.apexkv.etcd.port;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.apexkv.etcd.gateway.ConnectionErrors;
 import io.apexkv.etcd.gateway.ReceiveBudget;
@@ -8,6 +10,7 @@ import io.apexkv.etcd.gateway.SliceWriter;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.InboundStream;
 import io.apexkv.etcd.service.OutboundStream;
+import io.apexkv.etcd.service.ReplyParts;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.MethodDescriptor;
@@ -36,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Adapts one HTTP/2 stream to a call of the etcd services. Requests are read on the stream's event
@@ -316,25 +318,52 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
       long charged = (long) batchBytes + InboundStream.WRITE_OVERHEAD_BYTES;
       batch.clear();
       batchBytes = 0;
-      Object frame =
-          messages.readableBytes() > SliceWriter.SLICE_BYTES
-              ? new SliceWriter.Sliced(
-                  messages, DefaultHttp2DataFrame::new, () -> inbound.drained(0))
-              : new DefaultHttp2DataFrame(messages);
-      writeHeaders();
-      stream.write(frame).addListener(_ -> inbound.drained(charged));
-      stream.flush();
+      writeCharged(messages, charged);
     }
   }
 
+  private void writeCharged(ByteBuf bytes, long charged) {
+    Object frame =
+        bytes.readableBytes() > SliceWriter.SLICE_BYTES
+            ? new SliceWriter.Sliced(bytes, DefaultHttp2DataFrame::new, () -> inbound.drained(0))
+            : new DefaultHttp2DataFrame(bytes);
+    writeHeaders();
+    stream.write(frame).addListener(_ -> inbound.drained(charged));
+    stream.flush();
+  }
+
   @Override
-  public Consumer<R> sendInParts(R first, int totalBytes) {
-    var _ = write(GrpcWire.encode(stream.alloc(), first, totalBytes));
-    return part -> {
-      ByteBuf bytes = GrpcWire.append(stream.alloc().ioBuffer(part.getSerializedSize()), part);
+  public ReplyParts sendInParts(int totalBytes) {
+    flushBatch();
+    writePart(GrpcWire.encode(stream.alloc(), Empty.getDefaultInstance(), totalBytes));
+    return new ReplyParts() {
+      @Override
+      public void add(Message part) {
+        if (part.getSerializedSize() > 0) {
+          writePart(GrpcWire.append(stream.alloc().ioBuffer(part.getSerializedSize()), part));
+        }
+      }
+
+      @Override
+      public void open(FieldDescriptor field, int bytes) {
+        writePart(GrpcWire.fieldPrefix(stream.alloc(), field.getNumber(), bytes));
+      }
+
+      @Override
+      public void close() {} // a message ends with its size
+    };
+  }
+
+  /** A unary call has reserved the memory of its parts. */
+  private void writePart(ByteBuf bytes) {
+    if (method.getType().serverSendsOneMessage()) {
       var _ = write(bytes);
       stream.flush();
-    };
+    } else {
+      long charged = (long) bytes.readableBytes() + InboundStream.WRITE_OVERHEAD_BYTES;
+      inbound.buffered(charged);
+      writeCharged(bytes, charged);
+    }
   }
 
   private ChannelFuture write(ByteBuf data) {

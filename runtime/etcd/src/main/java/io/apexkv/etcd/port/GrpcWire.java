@@ -2,6 +2,7 @@ package io.apexkv.etcd.port;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
 import io.apexkv.kernel.base.Nullable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -110,6 +111,19 @@ final class GrpcWire {
     ByteBuf out = buffers.ioBuffer(messages.size() * PREFIX_BYTES + totalBytes);
     for (Message each : messages) {
       append(out.writeByte(0).writeInt(each.getSerializedSize()), each);
+    }
+    return out;
+  }
+
+  /** Encodes the tag and the size with which a nested message begins. */
+  static ByteBuf fieldPrefix(ByteBufAllocator buffers, int fieldNumber, int bytes) {
+    ByteBuf out = buffers.ioBuffer();
+    for (int varint : new int[] {fieldNumber << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED, bytes}) {
+      int rest = varint;
+      for (; rest > 0x7F; rest >>>= 7) {
+        out.writeByte(rest | 0x80);
+      }
+      out.writeByte(rest);
     }
     return out;
   }

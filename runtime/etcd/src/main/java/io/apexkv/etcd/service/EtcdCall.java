@@ -63,6 +63,9 @@ final class EtcdCall<R> {
   /** Whether a write has completed, so that later reads are part of that write's response. */
   private boolean readsForWrite;
 
+  /** Whether the call has changed keys, so that a failed read must not look like a refusal. */
+  boolean hasChangedKeys;
+
   /** Null while the call needs a leader. */
   private @Nullable SerializableReads staleReads;
 
@@ -163,7 +166,7 @@ final class EtcdCall<R> {
   }
 
   private void requireWithinLimit(long moreBytes) {
-    long limit = served.memory.maxBytesPerCall();
+    long limit = maxBytes();
     if (reservedBytes() + moreBytes > limit) {
       String problem =
           "the call needs over "
@@ -180,6 +183,10 @@ final class EtcdCall<R> {
     if (refusal != null) {
       throw (readsForWrite ? EtcdErrors.TIMEOUT : refusal).asRuntimeException();
     }
+  }
+
+  long maxBytes() {
+    return served.memory.maxBytesPerCall();
   }
 
   long reservedBytes() {
@@ -208,18 +215,21 @@ final class EtcdCall<R> {
   /** Like {@link #keyspace}, but holds one page at a time, and reads only as fast as the client. */
   HistoryCalls keyspaceForStreaming() {
     return new HistoryCalls(
-        (request, then) -> {
-          if (hasEnded) {
-            return;
-          }
-          memory.setSending(true);
-          whenReady(
-              () -> {
-                memory.setSending(false);
-                fetch(request, then, this::releaseAnswers);
-              });
-        },
+        (request, then) -> whenDrained(() -> fetch(request, then, this::releaseAnswers)),
         served.keyspace());
+  }
+
+  /** Continues a streamed response once the client has read enough. Earlier reads are final. */
+  void whenDrained(Runnable action) {
+    restart = null;
+    if (!hasEnded) {
+      memory.setSending(true);
+      whenReady(
+          () -> {
+            memory.setSending(false);
+            action.run();
+          });
+    }
   }
 
   /** Runs an action once, as soon as the transport is writable. */
@@ -453,8 +463,21 @@ final class EtcdCall<R> {
   }
 
   /** See {@link OutboundStream#sendInParts}. */
-  Consumer<R> sendInParts(R first, int totalBytes) {
-    return replies.sendInParts(first, totalBytes);
+  ReplyParts sendInParts(long totalBytes) {
+    requireSendable(totalBytes);
+    return replies.sendInParts((int) totalBytes);
+  }
+
+  /** Refuses a reply that exceeds protobuf's limit. */
+  void requireSendable(long bytes) {
+    refuseIf(bytes <= Integer.MAX_VALUE ? null : EtcdErrors.REPLY_TOO_LARGE);
+  }
+
+  /** Ends a stream in the middle of a reply, in a way that makes the client resume. */
+  void abort() {
+    if (markEnded(Status.UNAVAILABLE)) {
+      replies.abort();
+    }
   }
 
   void answer(R reply) {
@@ -463,7 +486,10 @@ final class EtcdCall<R> {
   }
 
   void fail(HistoryFailure failure) {
-    end(EtcdErrors.of(failure));
+    if (hasChangedKeys) {
+      LOG.warn("a write was applied, but its results can't be read: {}", failure.message());
+    }
+    end(hasChangedKeys ? EtcdErrors.TIMEOUT : EtcdErrors.of(failure));
   }
 
   void end(Status status) {

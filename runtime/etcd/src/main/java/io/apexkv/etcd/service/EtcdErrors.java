@@ -28,6 +28,11 @@ final class EtcdErrors {
   static final Status NO_MEMBER = error(Status.NOT_FOUND, "member not found");
   static final Status NO_LEASE = error(Status.NOT_FOUND, "requested lease not found");
   static final Status LEASE_EXISTS = error(Status.FAILED_PRECONDITION, "lease already exists");
+  static final Status REPLY_TOO_LARGE =
+      Status.RESOURCE_EXHAUSTED.withDescription(
+          "apexkv: the call needs over "
+              + Integer.MAX_VALUE
+              + " bytes; read with a limit, or use RangeStream or fragments");
   static final Status LEASE_TOO_LONG = error(Status.OUT_OF_RANGE, "too large lease TTL");
   static final Status PERMISSION_DENIED = error(Status.PERMISSION_DENIED, "permission denied");
   static final Status NO_USER_NAME = invalid("user name is empty");

@@ -56,19 +56,16 @@ final class EtcdRanges {
       hasMore = versions.size() > limit(request);
       versions = hasMore ? versions.subList(0, (int) limit(request)) : versions;
     }
-    RangeResponse.Builder response =
-        RangeResponse.newBuilder().setCount(found.count()).setMore(hasMore);
-    for (KeyVersion each : versions) {
-      KeyValue.Builder message = EtcdKeys.message(each);
-      response.addKvs(request.getKeysOnly() ? message.clearValue() : message);
-    }
-    return response;
+    return part(request, versions).toBuilder().setCount(found.count()).setMore(hasMore);
   }
 
-  /** The part of a streamed response that has some of its keys. */
-  static RangeResponse part(List<KeyVersion> page) {
+  /** The part of a response that has some of its keys. */
+  static RangeResponse part(RangeRequest request, List<KeyVersion> page) {
     RangeResponse.Builder part = RangeResponse.newBuilder();
-    page.forEach(each -> part.addKvs(EtcdKeys.message(each)));
+    for (KeyVersion each : page) {
+      KeyValue.Builder message = EtcdKeys.message(each);
+      part.addKvs(request.getKeysOnly() ? message.clearValue() : message);
+    }
     return part.build();
   }
 

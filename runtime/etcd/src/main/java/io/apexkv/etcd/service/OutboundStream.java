@@ -1,7 +1,6 @@
 package io.apexkv.etcd.service;
 
 import io.grpc.Status;
-import java.util.function.Consumer;
 
 /** The outbound side of an etcd RPC. Called on the services' thread, and must not block. */
 public interface OutboundStream<R> {
@@ -22,12 +21,11 @@ public interface OutboundStream<R> {
   void send(R reply);
 
   /**
-   * Starts a reply that is too large to buffer, and returns the sink for its other parts. Each of
-   * those has only elements of one repeated field, at least one. {@link #end} completes the reply.
+   * Starts a reply that is too large to buffer. No other reply may be sent until it is closed.
    *
-   * @param totalBytes the serialized size of all parts
+   * @param totalBytes the serialized size of the reply
    */
-  default Consumer<R> sendInParts(R first, int totalBytes) {
+  default ReplyParts sendInParts(int totalBytes) {
     throw new UnsupportedOperationException("this transport takes only whole replies");
   }
 

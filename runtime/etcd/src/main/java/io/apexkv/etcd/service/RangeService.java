@@ -3,6 +3,7 @@ package io.apexkv.etcd.service;
 import com.google.protobuf.ByteString;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.KeyInterval;
+import io.apexkv.client.history.PinnedRange;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
 import io.etcd.jetcd.api.RangeRequest;
@@ -50,34 +51,42 @@ final class RangeService {
   void range(RangeRequest request, EtcdCall<RangeResponse> call) {
     call.allowStaleReads(request.getSerializable());
     RangeQuery query = EtcdRanges.query(request);
-    if (EtcdRanges.isSelective(request)) {
-      call.restartable(() -> new SelectiveRange(request, query, call).begin());
-      return;
-    }
-    HistoryCalls calls = call.keyspace();
+    int keyspace = call.keyspace().keyspace();
+    boolean isPlain = EtcdRanges.isPlain(request);
     Long known =
-        query.revision() == 0 ? null : counts.get(new RemainingRange(calls.keyspace(), query));
-    Consumer<RangeResult> answer =
+        query.revision() == 0 || !isPlain ? null : counts.get(new RemainingRange(keyspace, query));
+    RangeResponse.Builder response = RangeResponse.newBuilder();
+    Consumer<RangeResult> onRead =
         read -> {
           RangeResult found =
               known == null ? read : new RangeResult(read.revision(), read.versions(), known);
-          if (found.hasMore() && EtcdRanges.isPlain(request)) {
+          response.setHeader(call.header(found.revision())).setCount(found.count());
+          if (isPlain && found.hasMore() && !found.versions().isEmpty()) {
             RangeQuery next = next(query, found);
-            cacheCount(new RemainingRange(calls.keyspace(), next), found);
+            cacheCount(new RemainingRange(keyspace, next), found);
             if (known != null && !request.getSerializable()) { // a prefetch needs the leader
               prefetcher.prefetch(
-                  new PageKey(calls.keyspace(), next), next, call.caller, call.reservedBytes());
+                  new PageKey(keyspace, next), next, call.caller, call.reservedBytes());
             }
           }
-          call.answer(
-              EtcdRanges.response(request, found).setHeader(call.header(found.revision())).build());
         };
-    if (!EtcdRanges.isPlain(request)) {
-      call.restartable(() -> calls.range(query.counting(), call.then(answer)));
-    } else if (known == null) {
-      new OrderedRange(query, call).read(null, answer);
+    Runnable readAll =
+        () -> {
+          PinnedRange range = PinnedRange.of(known == null ? query.counting() : query);
+          PagedReply reply = new PagedReply(call);
+          reply.add(request, range, response, page -> EtcdRanges.part(request, page), onRead);
+          reply.send(response, () -> call.answer(response.build()));
+        };
+    if (known == null) {
+      readAll.run();
     } else {
-      readNextPage(query, call, answer, () -> new OrderedRange(query, call).read(known, answer));
+      Consumer<RangeResult> answer =
+          page -> {
+            onRead.accept(page);
+            response.mergeFrom(EtcdRanges.part(request, page.versions()));
+            call.answer(response.setMore(known > page.versions().size()).build());
+          };
+      readNextPage(query, call, answer, readAll);
     }
   }
 

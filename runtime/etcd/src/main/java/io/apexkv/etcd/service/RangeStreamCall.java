@@ -40,7 +40,7 @@ final class RangeStreamCall {
     requireSupport(!EtcdRanges.filters(request), "revision filters");
     call.keyspaceForStreaming().stream(
         request.getKeysOnly() ? query.keysOnly() : query,
-        this::send,
+        page -> send(request, page),
         call.answering(
             found ->
                 chunk(
@@ -49,18 +49,18 @@ final class RangeStreamCall {
                             found.count(),
                             !request.getCountOnly() && found.count() > keys)
                         .toBuilder()
-                        .mergeFrom(EtcdRanges.part(lastKey))
+                        .mergeFrom(EtcdRanges.part(request, lastKey))
                         .build())));
   }
 
-  private void send(List<KeyVersion> page) {
+  private void send(RangeRequest request, List<KeyVersion> page) {
     if (!page.isEmpty()) {
       keys += page.size();
       List<KeyVersion> earlier = new ArrayList<>(lastKey);
       earlier.addAll(page);
       lastKey = List.of(earlier.removeLast());
       if (!earlier.isEmpty()) {
-        call.send(chunk(EtcdRanges.part(earlier)));
+        call.send(chunk(EtcdRanges.part(request, earlier)));
       }
     }
   }

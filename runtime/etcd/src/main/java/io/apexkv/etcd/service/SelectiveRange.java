@@ -1,20 +1,22 @@
 package io.apexkv.etcd.service;
 
-import io.apexkv.client.history.HistoryCallback;
-import io.apexkv.client.history.HistoryCalls;
-import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.KeyVersion;
+import io.apexkv.client.history.PinnedRange;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
+import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * A Range that filters, or sorts with a limit. It streams the range's keys and keeps only the
- * candidates, and then reads their values. So memory and value reads follow the answer.
+ * Reads a Range that filters or sorts, in <i>windows</i>: the next keys of the answer that fit into
+ * the call's memory. Each window scans the range and keeps only its candidates. If those are few,
+ * it scans only keys, and then reads their values. So memory and value reads follow the answer.
  */
 final class SelectiveRange {
 
@@ -24,112 +26,183 @@ final class SelectiveRange {
   private static final int CONCURRENT_POINT_READS = 8;
 
   private final RangeRequest request;
-  private final RangeQuery query;
-  private final EtcdCall<RangeResponse> call;
-  private final HistoryCalls calls;
-  private final long limit;
-  private final List<KeyVersion> kept = new ArrayList<>();
-  private long keptBytes;
+  private final EtcdCall<?> call;
+  private final Comparator<KeyVersion> order;
 
-  // Point reads.
-  private int requested;
-  private int inFlight;
-  private boolean isCompacted;
+  /** A window that exceeds this is trimmed. The call's other memory is for pages in flight. */
+  private final long maxWindowBytes;
 
-  SelectiveRange(RangeRequest request, RangeQuery query, EtcdCall<RangeResponse> call) {
+  /** The most keys that a window is expected to hold. */
+  private int windowKeys = Integer.MAX_VALUE;
+
+  private boolean scansKeysFirst;
+  private boolean hasMore;
+
+  SelectiveRange(RangeRequest request, EtcdCall<?> call) {
     this.request = request;
-    this.query = query;
     this.call = call;
-    calls = call.keyspace();
-    limit = EtcdRanges.limit(request);
+    order = EtcdRanges.order(request).thenComparing(KeyVersion::key, Arrays::compareUnsigned);
+    maxWindowBytes = call.maxBytes() / 3 * 2;
+    scansKeysFirst = EtcdRanges.isSelective(request);
   }
 
-  void begin() {
-    if (query.withValues() && request.getSortTarget() != RangeRequest.SortTarget.VALUE) {
-      calls.stream(query.keysOnly(), this::select, call.then(this::addValues));
-    } else {
-      readInOnePass();
+  /**
+   * Reads the answer from its beginning.
+   *
+   * @param gate runs each window's read, after it has released the memory of earlier windows
+   * @param windows gets each window, whose memory stays reserved
+   * @param then gets the result, without versions
+   */
+  void read(
+      PinnedRange range,
+      Consumer<Runnable> gate,
+      Consumer<List<KeyVersion>> windows,
+      Consumer<RangeResult> then) {
+    readWindow(new Pass(gate, windows, then), range, null, EtcdRanges.limit(request));
+  }
+
+  /** Whether the limit has left keys out of the last read. */
+  boolean hasMore() {
+    return hasMore;
+  }
+
+  private void readWindow(Pass pass, PinnedRange range, @Nullable KeyVersion after, long limit) {
+    pass.gate.accept(() -> call.restartable(() -> new Window(pass, range, after, limit).begin()));
+  }
+
+  private static boolean prefersPointReads(int keys, RangeResult scanned) {
+    return keys <= CONCURRENT_POINT_READS + scanned.count() / KEYS_PER_POINT_READ;
+  }
+
+  private record Pass(
+      Consumer<Runnable> gate, Consumer<List<KeyVersion>> windows, Consumer<RangeResult> then) {}
+
+  private final class Window {
+
+    private final Pass pass;
+    private final PinnedRange range;
+
+    /** The last key of the previous window. */
+    private final @Nullable KeyVersion after;
+
+    private final long limit;
+    private final long otherBytes = call.reservedBytes();
+    private final List<KeyVersion> kept = new ArrayList<>();
+    private long keptBytes;
+
+    /** The first key that is known to come after this window. */
+    private @Nullable KeyVersion before;
+
+    // Point reads.
+    private int requested;
+    private int inFlight;
+
+    Window(Pass pass, PinnedRange range, @Nullable KeyVersion after, long limit) {
+      this.pass = pass;
+      this.range = range;
+      this.after = after;
+      this.limit = limit;
     }
-  }
 
-  private void readInOnePass() {
-    kept.clear();
-    keptBytes = 0;
-    calls.stream(query, this::select, call.then(this::answer));
-  }
-
-  private void select(List<KeyVersion> page) {
-    for (KeyVersion each : page) {
-      if (EtcdRanges.passes(request, each)) {
-        kept.add(each);
-        keptBytes += EtcdKeys.bytesOf(each);
+    void begin() {
+      if (scansKeysFirst
+          && range.query().withValues()
+          && request.getSortTarget() != RangeRequest.SortTarget.VALUE) {
+        scan(range.with(range.query().keysOnly()), this::addValues);
+      } else {
+        scan(range, this::finish);
       }
     }
-    if (kept.size() > 2 * limit) {
-      sortAndTrim();
-    }
-    call.releaseAnswers();
-    call.reserve(keptBytes);
-  }
 
-  /** Keeps one key beyond the limit, which shows that there are more. */
-  private void sortAndTrim() {
-    kept.sort(EtcdRanges.order(request));
-    while (kept.size() > limit + 1) {
-      keptBytes -= EtcdKeys.bytesOf(kept.removeLast());
+    private void scan(PinnedRange scanned, Consumer<RangeResult> then) {
+      kept.clear();
+      keptBytes = 0;
+      before = null;
+      scanned.stream(call.keyspace(), this::select, call.then(then));
     }
-  }
 
-  private void addValues(RangeResult scanned) {
-    sortAndTrim();
-    if (kept.size() > CONCURRENT_POINT_READS + scanned.count() / KEYS_PER_POINT_READ) {
-      readInOnePass();
-    } else {
-      readValues(scanned);
+    private void select(List<KeyVersion> page) {
+      for (KeyVersion each : page) {
+        if (EtcdRanges.passes(request, each)
+            && (after == null || order.compare(each, after) > 0)
+            && (before == null || order.compare(each, before) < 0)) {
+          kept.add(each);
+          keptBytes += EtcdKeys.bytesOf(each);
+        }
+      }
+      if (keptBytes > maxWindowBytes) {
+        sortAndTrim(limit, maxWindowBytes / 4 * 3);
+      } else if (kept.size() > 2 * limit) {
+        sortAndTrim(limit, maxWindowBytes);
+      }
+      releaseDiscarded();
     }
-  }
 
-  private void readValues(RangeResult scanned) {
-    while (!isCompacted
-        && inFlight < CONCURRENT_POINT_READS
-        && requested < Math.min(kept.size(), limit)) {
-      inFlight++;
-      readValue(requested++, scanned);
+    private void sortAndTrim(long maxKeys, long maxBytes) {
+      kept.sort(order);
+      while (kept.size() > maxKeys || (keptBytes > maxBytes && kept.size() > 1)) {
+        before = kept.removeLast();
+        keptBytes -= EtcdKeys.bytesOf(before);
+      }
     }
-    if (inFlight == 0 && isCompacted) {
-      readInOnePass(); // a single read survives a compaction, unlike separate ones
-    } else if (inFlight == 0) {
-      answer(scanned);
+
+    private void releaseDiscarded() {
+      call.release(Math.max(0, call.reservedBytes() - otherBytes - keptBytes));
     }
-  }
 
-  private void readValue(int index, RangeResult scanned) {
-    Runnable next =
-        () -> {
-          inFlight--;
-          readValues(scanned);
-        };
-    calls.range(
-        RangeQuery.of(KeyInterval.of(kept.get(index).key()))
-            .at(query.revision() == 0 ? scanned.revision() : query.revision()),
-        HistoryCallback.of(
-            found -> {
-              kept.set(index, found.versions().getFirst());
-              next.run();
-            },
-            failure -> {
-              if (failure.reason() == HistoryFailure.Reason.COMPACTED) {
-                isCompacted = true;
-                next.run();
-              } else {
-                call.fail(failure);
-              }
-            }));
-  }
+    private void addValues(RangeResult scanned) {
+      sortAndTrim(limit, maxWindowBytes);
+      if (prefersPointReads(Math.min(kept.size(), windowKeys), scanned)) {
+        sortAndTrim(limit, maxWindowBytes / 4);
+        releaseDiscarded();
+        readValues(scanned);
+      } else {
+        scan(range, this::finish);
+      }
+    }
 
-  private void answer(RangeResult scanned) {
-    RangeResult found = new RangeResult(scanned.revision(), kept, scanned.count());
-    call.answer(
-        EtcdRanges.response(request, found).setHeader(call.header(found.revision())).build());
+    private void readValues(RangeResult scanned) {
+      while (inFlight < CONCURRENT_POINT_READS
+          && requested < kept.size()
+          && keptBytes + (long) inFlight * WriteService.MAX_REQUEST_BYTES < maxWindowBytes) {
+        inFlight++;
+        readValue(requested++, scanned);
+      }
+      if (inFlight == 0) {
+        sortAndTrim(requested, Long.MAX_VALUE);
+        finish(scanned);
+      }
+    }
+
+    private void readValue(int index, RangeResult scanned) {
+      RangeQuery one =
+          RangeQuery.of(KeyInterval.of(kept.get(index).key())).at(range.query().revision());
+      range.pin(scanned).with(one).stream(
+          call.keyspace(),
+          page -> {
+            kept.set(index, page.getFirst());
+            keptBytes += page.getFirst().value().length;
+            releaseDiscarded();
+          },
+          call.then(
+              _ -> {
+                inFlight--;
+                readValues(scanned);
+              }));
+    }
+
+    private void finish(RangeResult scanned) {
+      sortAndTrim(limit, Long.MAX_VALUE);
+      releaseDiscarded();
+      hasMore = before != null;
+      pass.windows.accept(kept);
+      if (hasMore && kept.size() < limit) {
+        windowKeys = kept.size();
+        scansKeysFirst = prefersPointReads(windowKeys, scanned);
+        readWindow(pass, range.pin(scanned), kept.getLast(), limit - kept.size());
+      } else {
+        pass.then.accept(scanned);
+      }
+    }
   }
 }

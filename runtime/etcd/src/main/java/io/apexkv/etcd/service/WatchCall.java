@@ -11,6 +11,7 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +123,12 @@ final class WatchCall {
     return WatchResponse.newBuilder().setHeader(call.header(revision)).setWatchId(id);
   }
 
+  private static WatchResponse asFragment(WatchResponse.Builder reply) {
+    return reply
+        .mergeUnknownFields(ProtocolExtensions.field(ProtocolExtensions.IS_FRAGMENT, 1))
+        .build();
+  }
+
   private final class Watcher implements HubWatch.Listener {
 
     private final long id;
@@ -136,6 +143,9 @@ final class WatchCall {
 
     /** It gets no more events, although the hub cancels it only in turn. */
     private boolean isForbidden;
+
+    /** Whether a part of a revision has been sent, so that the stream can't continue without it. */
+    private boolean isInsideRevision;
 
     Watcher(long id, KeyInterval keys, WatchCreateRequest request) {
       this.id = id;
@@ -159,20 +169,27 @@ final class WatchCall {
 
     @Override
     public void changed(List<KeyChange> changes, long complete) {
+      send(eventsOf(changes, changes), complete, /* isLast= */ true);
+    }
+
+    private List<Event> eventsOf(List<KeyChange> changes, List<KeyChange> batch) {
+      List<Event> wanted = new ArrayList<>(changes.size());
+      for (KeyChange change : changes) {
+        if (!isForbidden && (change.version().isDeletion() ? wantsDeletions : wantsPuts)) {
+          wanted.add(events.of(change, batch, wantsPrevious, call));
+        }
+      }
+      return wanted;
+    }
+
+    private void send(List<Event> wanted, long complete, boolean isLast) {
       WatchResponse.Builder reply = reply(id, complete);
       long bytes = 0;
-      for (KeyChange change : changes) {
-        if (isForbidden || (change.version().isDeletion() ? !wantsDeletions : !wantsPuts)) {
-          continue;
-        }
-        Event event = events.of(change, changes, wantsPrevious, call);
+      for (Event event : wanted) {
         if (wantsFragments
             && bytes > 0
             && bytes + event.getSerializedSize() > WriteService.MAX_REQUEST_BYTES) {
-          call.send(
-              reply
-                  .mergeUnknownFields(ProtocolExtensions.field(ProtocolExtensions.IS_FRAGMENT, 1))
-                  .build());
+          call.send(asFragment(reply));
           reply = reply(id, complete);
           bytes = 0;
         }
@@ -180,8 +197,13 @@ final class WatchCall {
         bytes += event.getSerializedSize();
       }
       if (bytes > 0) {
-        call.send(reply.build());
+        call.send(isLast ? reply.build() : asFragment(reply));
       }
+    }
+
+    @Override
+    public HubWatch.LargeRevision changedInParts(long revision) {
+      return new StreamedRevision(revision);
     }
 
     @Override
@@ -191,9 +213,11 @@ final class WatchCall {
       }
     }
 
-    /** A revision that is too large counts as compacted: only that makes clients list again. */
     @Override
     public void ended(HistoryFailure failure) {
+      if (isInsideRevision) {
+        call.abort(); // the client resumes, and then gets the failure
+      }
       boolean isCompacted = failure.reason() == HistoryFailure.Reason.COMPACTED;
       long next =
           Math.max(failure.floor(), start + 1); // an import has no changes at its compact revision
@@ -204,6 +228,67 @@ final class WatchCall {
               .setCompactRevision(next)
               .setCancelReason(isCompacted ? "" : "apexkv: " + failure.message())
               .build());
+    }
+
+    /** Sends a revision page by page, as one response or as fragments. */
+    private final class StreamedRevision implements HubWatch.LargeRevision {
+
+      private final long revision;
+
+      /** The serialized size of the events that are measured, and not sent yet. */
+      private long unsentBytes;
+
+      private @Nullable ReplyParts parts;
+
+      StreamedRevision(long revision) {
+        this.revision = revision;
+      }
+
+      @Override
+      public void measure(List<KeyChange> changes) {
+        unsentBytes += partOf(changes).getSerializedSize();
+      }
+
+      @Override
+      public void send(List<KeyChange> changes) {
+        WatchResponse part = partOf(changes);
+        if (part.getSerializedSize() > unsentBytes) {
+          call.abort();
+        } else if (part.getEventsCount() > 0 && !call.hasEnded()) {
+          call.enter(() -> write(part)); // a refusal must not reach the hub
+        }
+      }
+
+      private void write(WatchResponse part) {
+        if (!wantsFragments && parts == null) {
+          WatchResponse head = reply(id, revision).build();
+          parts = call.sendInParts(head.getSerializedSize() + unsentBytes);
+          parts.add(head);
+        }
+        unsentBytes -= part.getSerializedSize();
+        isInsideRevision = unsentBytes > 0;
+        if (parts == null) {
+          Watcher.this.send(part.getEventsList(), revision, !isInsideRevision);
+        } else {
+          parts.add(part);
+          if (!isInsideRevision) {
+            parts.close();
+          }
+        }
+      }
+
+      /** A compaction or a lost permission has made the second pass shorter than the first. */
+      @Override
+      public void finish() {
+        if (isInsideRevision) {
+          call.abort();
+        }
+      }
+
+      /** An event must not depend on its page, because the two passes may have different pages. */
+      private WatchResponse partOf(List<KeyChange> changes) {
+        return WatchResponse.newBuilder().addAllEvents(eventsOf(changes, List.of())).build();
+      }
     }
   }
 }

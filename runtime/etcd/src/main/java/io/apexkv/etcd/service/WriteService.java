@@ -14,7 +14,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -34,7 +34,9 @@ final class WriteService {
                 request,
                 steps,
                 call,
-                (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+                (replies, results, header) ->
+                    replies.fill(PutResponse.newBuilder(), request, results).setHeader(header),
+                PutResponse.Builder::build);
     if (request.getIgnoreValue() && request.getLease() != 0 && call.authorizer().mayRun(steps)) {
       // If both are missing, etcd names the lease here, and the key within a transaction.
       call.keyspace().lease(request.getLease(), false, call.then(_ -> put.run()));
@@ -48,7 +50,9 @@ final class WriteService {
         request,
         TxnSteps.of(request),
         call,
-        (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+        (replies, results, header) ->
+            replies.fill(DeleteRangeResponse.newBuilder(), request, results).setHeader(header),
+        DeleteRangeResponse.Builder::build);
   }
 
   static void transact(TxnRequest request, EtcdCall<TxnResponse> call, int maxOperations) {
@@ -59,7 +63,9 @@ final class WriteService {
         request,
         steps,
         call,
-        (results, header) -> TxnReplies.of(request, results).setHeader(header).build());
+        (replies, results, header) ->
+            replies.fill(TxnResponse.newBuilder(), request, results).setHeader(header),
+        TxnResponse.Builder::build);
   }
 
   /** Whether it has Ranges only, all of them serializable. Comparisons alone stay linearizable. */
@@ -78,19 +84,31 @@ final class WriteService {
                     CompactionResponse.newBuilder().setHeader(call.header(revision)).build()));
   }
 
-  private static <R> void run(
+  private interface ReplyFactory<B> {
+    B create(TxnReplies replies, Iterator<StepResult> results, ResponseHeader header);
+  }
+
+  private static <R, B extends Message.Builder> void run(
       Message request,
       List<HistoryStep> steps,
       EtcdCall<R> call,
-      BiFunction<Iterator<StepResult>, ResponseHeader, R> reply) {
+      ReplyFactory<B> factory,
+      Function<B, R> build) {
     EtcdErrors.require(request.getSerializedSize() <= call.maxRequestBytes(), EtcdErrors.TOO_LARGE);
     boolean isOne = steps.size() == 1;
     HistoryStep whole = isOne ? steps.getFirst() : new HistoryStep.If(List.of(), steps, List.of());
-    Function<StepResult, R> ofResult =
-        result ->
-            reply.apply(
-                (isOne ? List.of(result) : result.results()).iterator(),
-                call.header(result.revision()));
-    call.restartable(() -> call.keyspace().run(whole, call.answering(ofResult)));
+    TxnReplies replies = new TxnReplies(call);
+    Consumer<StepResult> answer =
+        result -> {
+          call.hasChangedKeys = result.changes() > 0;
+          B reply =
+              factory.create(
+                  replies,
+                  (isOne ? List.of(result) : result.results()).iterator(),
+                  call.header(result.revision()));
+          replies.paged.send(reply, () -> call.answer(build.apply(reply)));
+        };
+    call.restartable(
+        () -> call.keyspace().runDeferringReads(whole, replies.deferred::add, call.then(answer)));
   }
 }
