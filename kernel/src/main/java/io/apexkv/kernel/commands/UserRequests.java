@@ -96,7 +96,8 @@ public final class UserRequests implements CommandHandler {
       answers.empty(request, ClientAnswer.CAS_FAILED);
       return;
     }
-    String problem = UserRules.problem(users.report().table(), next);
+    UserTable reported = users.report().table(); // that of lost users may have no admin
+    String problem = next.equals(reported) ? "" : UserRules.problem(reported, next);
     problem = problem.isEmpty() ? UserRules.problemOfLevel(next, maps.map().level()) : problem;
     if (problem.isEmpty()) {
       leader.writes().add(request, users.proposal(frame, table, bytes), new MemoryDemand());

@@ -40,6 +40,9 @@ final class AppendReceiver {
   /** The last index up to which messages of this leader proved that the logs match. */
   private long verifiedIndex;
 
+  /** The commit index in the last append. A restarted follower gets one; heartbeats say less. */
+  private long announcedCommit = Long.MAX_VALUE;
+
   /** The last index that was acknowledged to this leader. */
   private long answeredIndex;
 
@@ -122,6 +125,7 @@ final class AppendReceiver {
       ByteBuffer buffer,
       int offset) {
     readRound = Math.max(readRound, round);
+    announcedCommit = leaderCommit;
     if (!log.matches(previousIndex, previousTerm)) {
       Check.that(
           previousIndex > log.commitIndex(), "a leader has every committed entry", previousIndex);
@@ -166,6 +170,10 @@ final class AppendReceiver {
   void committed(long index) {
     log.commitTo(index);
     commitTerm = hardState.term();
+  }
+
+  long announcedCommit() {
+    return announcedCommit;
   }
 
   /** A heartbeat of the leader. */

@@ -320,6 +320,14 @@ public final class Group {
     return leadership.isUpToDate() && !transfer.holdsRequests();
   }
 
+  /** Whether it has applied all that was committed when it last heard its leader, or now leads. */
+  public boolean hasCaughtUp() {
+    long applied = view().appliedIndex();
+    return standing.isLeader()
+        ? leadership.isUpToDate()
+        : applied >= receiver.announcedCommit() && view().termAt(applied) == hardState.term();
+  }
+
   /** The node of the leader of this term as far as it is known, else 0. */
   public int leaderNode() {
     Replica leader = standing.leader();

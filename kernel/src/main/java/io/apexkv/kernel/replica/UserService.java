@@ -1,6 +1,6 @@
 package io.apexkv.kernel.replica;
 
-import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -27,9 +27,13 @@ public final class UserService {
 
   private static final byte[] KEY = "users".getBytes(StandardCharsets.US_ASCII);
 
+  /** Without a leader of group 0, a restarted node serves with its own table after so many. */
+  private static final int CATCH_UP_ELECTION_TIMEOUTS = 4;
+
   private final GroupServices groups;
   private final MapService maps;
-  private final Lifecycle life;
+  private final KernelClock clock;
+  private final long catchUpTimeoutNanos;
   private final ByteBuffer key = ByteBuffer.wrap(KEY);
   private final ValueRef value = new ValueRef();
 
@@ -44,13 +48,24 @@ public final class UserService {
   /** Whether this node had a table before its restart, and may not have read the last one again. */
   private boolean isAwaited;
 
+  private boolean isRecovered;
+  private long catchUpDeadlineNanos;
+
+  /** The commit index of group 0 in the superblock, at boot. */
+  private long savedIndex;
+
+  /** Whether the default user was no admin at that index. */
+  private boolean wasRestricted;
+
   /** Whether the last table has a newer format than this program can read. */
   private boolean isUnreadable;
 
-  public UserService(GroupServices groups, MapService maps, Lifecycle life) {
+  public UserService(
+      GroupServices groups, MapService maps, KernelClock clock, long electionTimeoutNanos) {
     this.groups = groups;
     this.maps = maps;
-    this.life = life;
+    this.clock = clock;
+    catchUpTimeoutNanos = CATCH_UP_ELECTION_TIMEOUTS * electionTimeoutNanos;
   }
 
   /** The item of group 0 with which a restored cluster begins. It fills the buffer. */
@@ -86,9 +101,9 @@ public final class UserService {
     return version > 0 || maps.map().allows(FeatureGate.USERS);
   }
 
-  /** The answer to GET_USERS. A change or backup of a missing table must not admit everybody. */
+  /** The answer to GET_USERS. A change or backup of a lost table must not admit everybody. */
   public UserReport report() {
-    UserTable reported = isAwaited && version == 0 ? UserTable.LOCKED : table;
+    UserTable reported = isAwaited && isLost() ? table.withDefaultOff() : table;
     return new UserReport(version, !isAwaited && maps.keptVersion() >= version, reported);
   }
 
@@ -96,6 +111,25 @@ public final class UserService {
   public void booted(boolean hadUsers) {
     knowsSuperblock = true;
     isAwaited = hadUsers;
+  }
+
+  /** The log is read. The arguments are from the superblock. */
+  public void recovered(long mapCommitIndex, boolean isDefaultRestricted) {
+    isRecovered = true;
+    savedIndex = mapCommitIndex;
+    wasRestricted = isDefaultRestricted;
+    catchUpDeadlineNanos = clock.nowNanos() + catchUpTimeoutNanos;
+  }
+
+  /** Whether the superblock must say that the default user is no admin. */
+  public boolean isDefaultRestricted() {
+    boolean isReplayed = isAwaited && version <= savedIndex;
+    return isReplayed ? wasRestricted : !table.isDefaultAdmin();
+  }
+
+  /** Whether the table is gone, or is from before the default user was restricted. */
+  private boolean isLost() {
+    return version == 0 || (wasRestricted && version <= savedIndex && table.isDefaultAdmin());
   }
 
   /** Reads the table again, if entries were applied or a snapshot was loaded. */
@@ -108,7 +142,10 @@ public final class UserService {
       seenIndex = source.applied();
       read(source.state().engine());
     }
-    isAwaited = isAwaited && (version == 0 || !life.isRecovered() || maps.isReplaying());
+    if (isAwaited && isRecovered && !isLost() && !maps.isReplaying()) {
+      // Users may have been removed while this node was down.
+      isAwaited = !source.raft().hasCaughtUp() && clock.nowNanos() < catchUpDeadlineNanos;
+    }
   }
 
   private void read(Engine engine) {

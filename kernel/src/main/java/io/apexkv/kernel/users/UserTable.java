@@ -33,9 +33,6 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
               role("reader", Permission.READ),
               role("writer", Permission.WRITE)));
 
-  /** The table that admits nobody but the cluster key. */
-  public static final UserTable LOCKED = OPEN.with(OPEN.users().getFirst().withRoles(List.of()));
-
   public UserTable {
     users = List.copyOf(users);
     roles = List.copyOf(roles);
@@ -82,6 +79,16 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
   /** Whether etcd's authentication is enabled for a keyspace. */
   public boolean hasEtcdAuth(int keyspace) {
     return roleNamed(EtcdNames.authEnabled(keyspace)) != null;
+  }
+
+  /** Whether clients without a login have the role of an admin. */
+  public boolean isDefaultAdmin() {
+    return users.getFirst().roles().contains(ADMIN.name());
+  }
+
+  /** Returns a copy in which clients without a login have no role. */
+  public UserTable withDefaultOff() {
+    return with(users.getFirst().withRoles(List.of()));
   }
 
   /** Whether somebody can log in. */

@@ -121,6 +121,34 @@ final class UsersTest {
   }
 
   @Test
+  void aRestartedNodeCatchesUpWithTheUsersUnlessItIsAlone() {
+    MiniCluster three = MiniCluster.elected(3, 1, Configs.SMALL);
+    three.raiseLevel(ClusterLevel.TWO);
+    MiniServer follower = three.follower(0);
+    MiniServer leader = three.elect(0);
+    MiniClient admin = new MiniClient(three, leader, 1);
+    leader.kernel.identified(three.now, 1, new Principal(Principal.SERVER, 0, 0, false));
+    UserTable open = withAdmin(UserTable.OPEN);
+    assertEquals(
+        "OK", admin.ask(ClientCommand.SET_USERS, new Payload().u64(0).raw(UserCodec.encode(open))));
+    three.run(500);
+    three.isolate(follower);
+    Payload revocation =
+        new Payload().u64(leader.kernel.users().version()).raw(UserCodec.encode(closed(open)));
+    assertEquals("OK", admin.ask(ClientCommand.SET_USERS, revocation));
+
+    three.restart(follower);
+    three.await(() -> follower.kernel.users().isSure(), "its own users");
+    assertEquals(open, follower.kernel.users().table());
+
+    three.restart(follower);
+    three.run(20);
+    three.healAll();
+    three.await(() -> follower.kernel.users().isSure(), "the leader's users");
+    assertEquals(closed(open), follower.kernel.users().table());
+  }
+
+  @Test
   void aUserWithAPrefixOfAHistoryReachesNoOtherKeyOrLease() {
     cluster.raiseLevel(ClusterLevel.TWO);
     MiniHistory history = new MiniHistory(cluster, 0);

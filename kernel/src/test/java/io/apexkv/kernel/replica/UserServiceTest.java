@@ -10,7 +10,7 @@ class UserServiceTest {
   @Test
   @SuppressWarnings("NullAway") // the report of a missing table asks no other service
   void aNodeThatHasLostItsUsersReportsATableThatAdmitsNobody() {
-    UserService users = new UserService(null, null, null);
+    UserService users = new UserService(null, null, null, 0);
     users.booted(true);
     UserReport report = users.report();
     assertTrue(report.isMissing());

@@ -141,6 +141,9 @@ public record Superblock(
   /** A flag: group 0 has a table of users. No client is served before that is read. */
   public static final int HAS_USERS = 8192;
 
+  /** A flag: the default user is no admin in that table. It is stored among the parts. */
+  static final int DEFAULT_RESTRICTED = 65_536;
+
   /** A flag: a restore has written a snapshot of group 0 with that table. */
   private static final int RESTORED_USERS = 16_384;
 
@@ -359,7 +362,8 @@ public record Superblock(
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
     int restored = RESTORED | RESTORED_KEYSPACES | RESTORED_USERS;
     int levels = AT_LEVEL_2 | AT_LEVEL_3 | AT_LEVEL_4;
-    int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | levels | HAS_USERS | restored;
+    int users = HAS_USERS | DEFAULT_RESTRICTED;
+    int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | levels | users | restored;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
     return known.with(newBootCounter, doubt | unsafe | (flags & kept));
   }
@@ -461,7 +465,8 @@ public record Superblock(
     payload.putInt(
         (stored.isKnown() ? HAS_DESCENT : 0)
             | (hasNotes ? HAS_LOG_NOTES : 0)
-            | (endedDoubts.length > 0 ? HAS_ENDED_DOUBTS : 0));
+            | (endedDoubts.length > 0 ? HAS_ENDED_DOUBTS : 0)
+            | (flags & DEFAULT_RESTRICTED));
     payload.putLong(mapCommitIndex);
     for (Voter voter : voters) {
       payload.putLong(
@@ -551,7 +556,7 @@ public record Superblock(
         cluster,
         buffer.getLong(offset + 40),
         buffer.getLong(offset + 48),
-        buffer.getShort(offset + 6) & 0xFFFF,
+        (buffer.getShort(offset + 6) & 0xFFFF) | (buffer.getInt(offset + 92) & DEFAULT_RESTRICTED),
         buffer.getInt(offset + 56),
         buffer.getInt(offset + 60),
         new LogFiles(buffer.getLong(offset + 64), segments, files),

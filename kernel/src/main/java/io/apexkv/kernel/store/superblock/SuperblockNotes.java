@@ -131,6 +131,19 @@ public final class SuperblockNotes {
     }
   }
 
+  public boolean isDefaultRestricted() {
+    return store.current().has(Superblock.DEFAULT_RESTRICTED);
+  }
+
+  /** Saves whether the default user is no admin, so that no lost entry can open this node. */
+  public void restrictsDefault(boolean isRestricted) {
+    if (isRestricted != isDefaultRestricted() && allows(FeatureGate.DISK_FORMAT_7)) {
+      Superblock now = store.current();
+      int flag = Superblock.DEFAULT_RESTRICTED;
+      mapCommitVersion = store.write(isRestricted ? now.with(flag) : now.without(flag));
+    }
+  }
+
   /** Whether {@link #mapCommitIndex} and {@link #hasUsers} are on disk. */
   public boolean isMapCommitDurable() {
     return store.durableVersion() >= mapCommitVersion;

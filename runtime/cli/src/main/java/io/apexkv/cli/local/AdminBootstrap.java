@@ -39,6 +39,6 @@ final class AdminBootstrap {
             .newUser(NAME)
             .withRoles(List.of(UserTable.ADMIN.name()))
             .withSecrets(List.of(Secrets.ofCertificate(CertFolder.CLIENT), token));
-    return table.with(admin).with(table.users().getFirst().withRoles(List.of()));
+    return table.with(admin).withDefaultOff();
   }
 }

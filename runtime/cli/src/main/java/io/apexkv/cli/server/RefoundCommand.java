@@ -4,6 +4,7 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.PermissionErrors;
 import io.apexkv.admin.RangeText;
+import io.apexkv.cli.users.UserClient;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
@@ -116,6 +117,9 @@ public final class RefoundCommand extends RecoveryCommand {
     List<Testimony> stuck = all.stream().filter(said -> isStuck(said, map)).toList();
     if (stuck.isEmpty()) {
       refuseWhileLoading(all);
+      if (acceptsLoss) {
+        new UserClient(census.addresses()).replaceLostTable(); // after an interruption
+      }
       say(
           facts(stuck, map),
           List.of(
@@ -159,6 +163,7 @@ public final class RefoundCommand extends RecoveryCommand {
             this::mapGroupLeads,
             any -> "refounding group 0 " + lastRefusal,
             TIMEOUT_SECONDS);
+    new UserClient(now.addresses()).replaceLostTable();
     List<Integer> ids = stuck.stream().map(said -> (int) said.group()).toList();
     List<MapChange.Stateless> stateless =
         stuck.stream().flatMap(said -> said.statelessReplicas(map).stream()).toList();

@@ -114,7 +114,7 @@ public final class UserClient {
               .flatMap(response -> Stream.ofNullable(response.report()))
               .max(
                   Comparator.comparingLong(UserReport::version)
-                      .thenComparing(UserReport::isMissing));
+                      .thenComparing(report -> !report.isKept()));
       if (best.isPresent()) {
         return best.get();
       }
@@ -169,7 +169,7 @@ public final class UserClient {
         servers = listServers(); // before the change, which may revoke the caller's permissions
       }
       UserTable next = sent.contains(last.table()) ? last.table() : change.apply(last.table());
-      if (next.equals(last.table()) && !last.isMissing()) {
+      if (next.equals(last.table()) && last.isKept()) {
         return lagging(servers, last.version());
       }
       sent.add(next);
@@ -178,6 +178,17 @@ public final class UserClient {
         return lagging(servers, last.version() + 1);
       }
       retries.accept(error);
+    }
+  }
+
+  /**
+   * A node that has lost its users, or the restriction of the default user, admits only the cluster
+   * key. This stores the table that it reports instead, so that all other nodes follow.
+   */
+  public void replaceLostTable() {
+    UserReport report = newest();
+    if (!report.isKept() && !report.table().isDefaultAdmin()) {
+      var _ = change(UnaryOperator.identity());
     }
   }
 

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.client.ApexClient;
+import io.apexkv.kernel.users.UserReport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -15,10 +18,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real servers are lost for good, and with them the majority. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
@@ -69,6 +76,33 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     apex("refound", "--lost", "3", "--accept-loss").said("Every group has a leader again");
     apex("cli", "GET", "k").said("kept");
     apex("status").said("Copies are missing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theLossOfUsersStoresATableThatAdmitsNoAnonymousClient(boolean losesAll) throws IOException {
+    apex("up --secure --segment-bytes 4m --memory 128m", "--ports", Ports.someFree(1).toString())
+        .ended(0);
+    apex("user grant default admin").ended(0);
+    apex("user revoke default admin").ended(0);
+    apex("cli PUT k secret").ended(0);
+    apex("down").ended(0);
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(files().data(1), "wal-*1")) {
+      Path log = segments.iterator().next();
+      byte[] bytes = Files.readAllBytes(log);
+      String text = new String(bytes, StandardCharsets.ISO_8859_1);
+      bytes[losesAll ? text.indexOf("reader") : text.lastIndexOf("reader")]++;
+      Files.write(log, bytes);
+    }
+    apex("up", "--timeout", "1");
+    awaitSays("The log is damaged", "refound");
+    apex("refound", "--accept-loss").ended(0);
+
+    String address = cluster("apex").addresses().getFirst();
+    UserReport report = AdminClient.of(address, Duration.ofSeconds(10)).call(NodeConnection::users);
+    assertTrue(report.version() > 0 && report.isKept(), report.toString());
+    assertEquals(List.of(), report.table().users().getFirst().roles());
+    assertEquals(!losesAll, report.table().hasLogins());
   }
 
   @Test
