@@ -86,7 +86,12 @@ public final class NodeConnection implements AutoCloseable {
     ByteBuffer header = read(ClientFrame.HEADER_BYTES);
     int bytes = ClientFrame.lengthOf(header, 0, header.limit());
     if (bytes < ClientFrame.HEADER_BYTES) {
-      throw new ProtocolException("the program that listens there is not an ApexKV node");
+      boolean isFounder =
+          StandardCharsets.US_ASCII.decode(header).toString().startsWith("-LOADING ApexKV");
+      throw new ProtocolException(
+          isFounder
+              ? "it has no data, and waits for its cluster; its log says what it needs"
+              : "the program that listens there is not an ApexKV node");
     }
     int code = ClientFrame.command(header, 0);
     AnswerFrame answer = new AnswerFrame(code, read(bytes - ClientFrame.HEADER_BYTES));
