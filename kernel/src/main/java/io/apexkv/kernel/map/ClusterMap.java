@@ -39,8 +39,8 @@ public record ClusterMap(
    *     A value above 0 needs level 3
    * @param flags a bit set, which needs level 3. {@link MapChange.SetPolicy} does not change it,
    *     because older clients do not know it
-   * @param voters if not empty, the replicas of all other servers are learners, unless their group
-   *     would have fewer than {@code minVoters} voters. It needs level 4
+   * @param voters if not empty, exactly the replicas on these servers vote, in each group that has
+   *     at least {@code minVoters} such replicas, and at least one. It needs level 4
    */
   public record Policy(
       int copies, long deadAfterMillis, int minVoters, int flags, List<Integer> voters) {
@@ -88,6 +88,11 @@ public record ClusterMap(
 
     public Policy withFlags(int newFlags) {
       return new Policy(copies, deadAfterMillis, minVoters, newFlags, voters);
+    }
+
+    /** Up to this number of eligible replicas, all vote, even if the number is even. */
+    public int allVoteUpTo() {
+      return Math.max(minVoters, voters.size());
     }
 
     /** Those of a group's replicas that may vote, in their order. */

@@ -153,8 +153,12 @@ public final class MapRules {
     if (others == 0) {
       return new Verdict(map, "server " + id + " is the last live member; add a server first");
     }
-    // A server that has nothing, such as one that was never started, needs no successor.
-    if (others < map.policy().copies() && map.hasPartitionOn(id)) {
+    // A server that has nothing, such as one that was never started, needs no successor. An
+    // unlisted one may begin to leave first, so that lowering the copies takes no other replica.
+    List<Integer> voters = map.policy().voters();
+    if (others < map.policy().copies()
+        && map.hasPartitionOn(id)
+        && (voters.isEmpty() || voters.contains(id))) {
       return new Verdict(
           map,
           "each partition needs "

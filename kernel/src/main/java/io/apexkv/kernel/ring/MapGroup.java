@@ -70,7 +70,7 @@ final class MapGroup {
         row -> !hasVote(row) && !survey.isOn(survey.ready, row) && (!row.votes() || isGoing(row)));
     candidates.retainAll(survey.map.policy().eligibleVoters(candidates));
     int count = Math.min(MOST_VOTERS, candidates.size());
-    int wanted = count <= survey.map.policy().minVoters() ? count : count - (1 - count % 2);
+    int wanted = count <= survey.map.policy().allVoteUpTo() ? count : count - (1 - count % 2);
     List<Row> voters = new ArrayList<>();
     while (voters.size() < wanted) {
       long chosen = survey.serversOf(voters);
@@ -91,7 +91,7 @@ final class MapGroup {
   /** Whether the first three of five voters survive the loss of any zone, but the five do not. */
   private boolean isSaferWithThree(List<Row> voters) {
     if (voters.size() < MOST_VOTERS
-        || survey.map.policy().minVoters() > 3
+        || survey.map.policy().allVoteUpTo() > 3
         || Zones.hasLegacyPlacement(survey.map)) {
       return false;
     }

@@ -34,7 +34,7 @@ final class Votes {
   }
 
   private static boolean needsAllVotes(List<Row> rows, Survey survey) {
-    boolean needsAll = rows.size() <= survey.map.policy().minVoters();
+    boolean needsAll = rows.size() <= survey.map.policy().allVoteUpTo();
     for (Row row : rows) {
       needsAll &= row.votes() || survey.isOn(survey.ready, row);
     }

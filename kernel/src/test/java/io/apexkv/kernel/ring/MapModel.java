@@ -147,7 +147,7 @@ final class MapModel implements Liveness.Seen {
       assertEquals(List.of(), come);
       left.forEach(row -> assertFalse(old.hasPartitionOn(row.server())));
       int voters = voters(0).size();
-      assertTrue(voters <= 5 && (voters % 2 == 1 || voters <= map.policy().minVoters()));
+      assertTrue(voters <= 5 && (voters % 2 == 1 || voters <= map.policy().allVoteUpTo()));
       return;
     }
     assertTrue(come.size() <= 1 && left.size() <= 1);

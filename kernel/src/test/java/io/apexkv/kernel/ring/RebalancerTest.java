@@ -101,8 +101,7 @@ class RebalancerTest {
   }
 
   private static MapChange fiveCopiesWithVoters(Integer... voters) {
-    return new MapChange.SetPolicy(
-        new ClusterMap.Policy(5, 1000, voters.length, 0, List.of(voters)));
+    return new MapChange.SetPolicy(new ClusterMap.Policy(5, 1000, 0, 0, List.of(voters)));
   }
 
   @Test
@@ -133,10 +132,35 @@ class RebalancerTest {
   }
 
   @Test
+  void aLearnerGetsNoVoteWhileAListedServerStartsOrAVoterLeaves() {
+    MapModel three = new MapModel(3, 1);
+    three.map = three.map.withLevel(ClusterLevel.FOUR);
+    assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 3, 5)));
+    three.join();
+    three.seems(three.join(), Liveness.SILENT);
+    three.rest();
+    assertEquals(List.of(1, 2, 3), three.voters(0));
+    assertEquals(List.of(1, 2, 3), three.voters(1));
+
+    three.seems(5, Liveness.READY);
+    assertFalse(three.ask(new MapChange.Leave(3)), "a voter needs a successor");
+    assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 5)));
+    assertTrue(three.ask(new MapChange.Leave(3)));
+    three.rest();
+    assertTrue(
+        three.ask(new MapChange.SetPolicy(new ClusterMap.Policy(4, 1000, 0, 0, List.of(1, 2, 5)))));
+    three.rest();
+    assertTrue(three.map.isGone(3));
+    assertEquals(List.of(1, 2, 5), three.voters(0));
+    assertEquals(List.of(1, 2, 5), three.voters(1));
+  }
+
+  @Test
   void aListWithTooFewOfAGroupsServersIsIgnored() {
     MapModel three = new MapModel(3, 1);
     three.map = three.map.withLevel(ClusterLevel.FOUR);
-    assertTrue(three.ask(fiveCopiesWithVoters(1, 8, 9)));
+    assertTrue(
+        three.ask(new MapChange.SetPolicy(new ClusterMap.Policy(5, 1000, 3, 0, List.of(1, 8, 9)))));
     three.join();
     three.join();
     three.rest();

@@ -17,6 +17,7 @@ import io.apexkv.server.tls.TlsMode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -182,6 +183,8 @@ public final class NodeDialer {
   private boolean requiresTls(String address, Duration timeout) throws IOException {
     try (NodeConnection node = new NodeConnection(socket(address, timeout, null), new byte[0])) {
       return ErrorCause.TLS_REQUIRED.matches(node.ask(ClientCommand.PING).message());
+    } catch (ProtocolException founder) {
+      return false; // a node that waits for its cluster answers plain text in every mode
     }
   }
 

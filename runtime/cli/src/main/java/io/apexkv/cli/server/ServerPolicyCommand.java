@@ -84,7 +84,7 @@ final class ServerPolicyCommand extends MapCommand {
     List<String> sentences = new ArrayList<>(List.of(ServerTable.sentence(policy)));
     if (census.map().servers().stream().filter(ServerRow::isMember).count() < policy.copies()) {
       sentences.add("The cluster has too few servers for that. " + howToAddServer());
-    } else if (policy.copies() <= (policy.minVoters() < 2 ? 2 : 1)) {
+    } else if (policy.copies() <= (policy.allVoteUpTo() < 2 ? 2 : 1)) {
       sentences.add("Each partition has only one voter, and stops when that server fails.");
     }
     sentences.add(

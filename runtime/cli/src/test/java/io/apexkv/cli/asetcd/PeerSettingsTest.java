@@ -159,10 +159,10 @@ class PeerSettingsTest {
     String cluster =
         " --initial-cluster m0=http://%s,m1=http://%s,m2=http://%s".formatted(peers.toArray());
     for (int i = 0; i < peers.size(); i++) {
-      members.add(start(i, "http://" + peers.get(i), cluster));
+      members.add(start(i, "http://" + peers.get(i), cluster + (i == 0 ? certificates : "")));
     }
     awaitAllServe("plain");
-    for (int i = 0; i < peers.size(); i++) {
+    for (int i = 1; i < peers.size(); i++) {
       restart(i, "http://" + peers.get(i), cluster + certificates);
       awaitAllServe("certified" + i);
     }

@@ -168,19 +168,26 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
     int size = Math.min(joined().size(), ClusterMap.Policy.MAX_COPIES);
     int copies = map.policy().copies();
     int wanted = listsVoters() ? size : size | 1;
-    if (copies < size || (copies > wanted && rows.stream().anyMatch(ClusterMember::isRemoved))) {
+    if (copies < size || (copies > wanted && mayLowerCopies())) {
       copies = wanted;
     }
     List<Integer> voters = voters();
     // All founders vote anyway, and a changed map would start to move leaders.
-    boolean setsVoters =
-        listsVoters() || (map.allows(FeatureGate.MIN_VOTERS) && !map.isAsFounded());
+    boolean setsMinimum =
+        !listsVoters() && map.allows(FeatureGate.MIN_VOTERS) && !map.isAsFounded();
     return new ClusterMap.Policy(
         copies,
         map.policy().deadAfterMillis(),
-        setsVoters ? voters.size() : 0,
+        setsMinimum ? voters.size() : 0,
         map.policy().flags(),
         listsVoters() ? voters : List.of());
+  }
+
+  /** With listed voters, the map first learns who leaves, so that the right replica is dropped. */
+  private boolean mayLowerCopies() {
+    long staying = map.servers().stream().filter(ServerRow::isMember).count();
+    return rows.stream().anyMatch(ClusterMember::isRemoved)
+        && (!listsVoters() || staying == joined().size());
   }
 
   private boolean listsVoters() {

@@ -150,7 +150,11 @@ class MemberTableTest {
             2);
     assertFalse(table.mustStop(2));
     assertEquals(List.of(1), policy(table).voters());
-    assertEquals(2, policy(table).copies());
+    assertEquals(3, policy(table).copies());
+    assertEquals(new MapChange.Leave(2), table.pendingChanges().getLast());
+    ServerRow leaving = table.map().servers().get(1).with(ServerRow.State.LEAVING);
+    assertEquals(
+        2, policy(new MemberTable(table.map().with(leaving), table.live(), table.rows())).copies());
     assertRefused(
         "not enough started members",
         () -> without(joined(founded(1, 1, 4).add(unstarted("h:4")), "h:4"), 1));
