@@ -145,7 +145,7 @@ final class ClientLoop implements SocketTransport.Events {
     int bytes = request.bytes();
     boolean tooMany = pendingRequests.incrementAndGet() > settings.pendingRequests();
     boolean tooLarge = pendingBytes.addAndGet(bytes) > settings.pendingBytes();
-    if (tooMany || tooLarge) {
+    if ((tooMany || tooLarge) && !request.isRenewal()) {
       release(bytes);
       completion.completed(
           new Outcome.Failed(

@@ -92,7 +92,11 @@ public final class LeaderElection implements AutoCloseable {
     closing.complete(null);
     if (!Thread.currentThread().equals(listenerThread)) {
       boolean mayCallListener = latest != null || isElected;
+      boolean wasInterrupted = Thread.interrupted(); // an executor's shutdown must still release
       client.awaitEnd(mayCallListener ? closed : client.releases().whileAvailable(closed));
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

@@ -100,7 +100,7 @@ final class Renewals {
   void begin(Transaction renewal, Consumer<OperationResult> listener) {
     era = client.era();
     era.whenOver(eraEnded);
-    startTimers(renewal.within(era), listener);
+    startTimers(renewal.within(era).asRenewal(), listener);
   }
 
   /** There are no more renewals, and nothing is lost any more. */

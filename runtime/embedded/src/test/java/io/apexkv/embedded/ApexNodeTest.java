@@ -127,6 +127,21 @@ class ApexNodeTest {
   }
 
   @Test
+  @Tag("full")
+  void anInterruptedThreadWaitsUntilItHasLeftTheElection() throws Exception {
+    try (ApexNode node = ApexNode.start(directory)) {
+      var elected = new CompletableFuture<Boolean>();
+      var election =
+          node.client().leaderElection("l", Duration.ofHours(1), _ -> elected.complete(true));
+      assertTrue(elected.get(1, TimeUnit.MINUTES));
+      Thread.currentThread().interrupt();
+      election.close();
+      assertTrue(Thread.interrupted());
+      assertEquals(Optional.empty(), node.client().get("l"));
+    }
+  }
+
+  @Test
   void invalidSettingsSayWhatIsWrong() throws IOException {
     ApexNodeBuilder builder = ApexNode.builder(directory);
     assertThrows(IllegalArgumentException.class, () -> builder.address("127.0.0.1"));

@@ -6,6 +6,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 
@@ -119,7 +120,7 @@ public final class ClientCore {
     if (request.isOutdated()) {
       return Era.OVER;
     }
-    return calls.hasRoom(request)
+    return request.isRenewal() || calls.hasRoom(request)
         ? null
         : "BUSY: " + calls.pendingRequests() + " requests of this client are pending";
   }
@@ -317,7 +318,9 @@ public final class ClientCore {
       drop(call);
       return;
     }
-    lastTrouble = why;
+    // Other calls cite this reason, and must not claim that they may have been applied.
+    lastTrouble =
+        ErrorWord.of(why) == ErrorWord.UNKNOWN ? "the cluster is slow, or has lost a leader" : why;
     calls.pause(call, nowNanos, why);
   }
 

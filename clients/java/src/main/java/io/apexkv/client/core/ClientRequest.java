@@ -62,6 +62,8 @@ public final class ClientRequest {
   /** Of a request that carries a token or a lease's id. */
   @Nullable Era era;
 
+  private boolean isRenewal;
+
   @Nullable Consumer<TransactionResult> lateListener;
 
   private ClientRequest(int code, @Nullable String address, ByteBuffer frame, int keyLength) {
@@ -180,6 +182,7 @@ public final class ClientRequest {
     ByteBuffer frame = operation(key, bytes - 4 - key.length);
     ClientRequest request = new ClientRequest(ClientCommand.TXN, null, frame, key.length);
     request.era = transaction.era;
+    request.isRenewal = transaction.isRenewal;
     ByteBuffer parts = frame.slice(PARTS, bytes);
     for (Transaction.Clause clause : clauses) {
       parts.putInt(clause.key().length).put(clause.key());
@@ -488,6 +491,11 @@ public final class ClientRequest {
    */
   public @Nullable Transaction meaning() {
     return keyLength > 0 ? Meanings.of(code, frame.slice(PARTS, bytes() - PARTS)) : null;
+  }
+
+  /** See {@link Transaction#asRenewal}. No limit of pending requests applies to it. */
+  public boolean isRenewal() {
+    return isRenewal;
   }
 
   /** Lets it fail as FENCED instead of being sent after an era. Returns this request. */

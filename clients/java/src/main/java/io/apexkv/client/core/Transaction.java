@@ -44,6 +44,8 @@ public final class Transaction {
   /** Of a transaction that a lock or lease has made. */
   @Nullable Era era;
 
+  boolean isRenewal;
+
   /** A transaction without comparisons and operations. */
   public Transaction() {}
 
@@ -260,12 +262,22 @@ public final class Transaction {
     Transaction fenced = new Transaction().whileHolding(lock, token);
     clauses.forEach(fenced::add);
     fenced.era = era;
+    fenced.isRenewal = isRenewal;
     return fenced;
   }
 
   /** For locks and leases: lets it fail as FENCED instead of being sent after an era. */
   public Transaction within(Era last) {
     era = last;
+    return this;
+  }
+
+  /**
+   * For locks and leases: marks a transaction that may be applied twice. It is sent without a
+   * session, so that it never waits behind this client's other writes.
+   */
+  public Transaction asRenewal() {
+    isRenewal = true;
     return this;
   }
 

@@ -55,7 +55,7 @@ final class Writes {
 
   /** A write whose group is known. */
   void add(Call call, long nowNanos) {
-    if (!settings.sessions()) {
+    if (!settings.sessions() || call.request.isRenewal()) {
       core.dispatch(call);
       return;
     }

@@ -32,6 +32,18 @@ class BoundsTest {
   }
 
   @Test
+  void aRenewalPassesAFullWindowAndTheBoundOfPendingRequests() {
+    ScriptedWorld world =
+        ScriptedWorld.ready(ScriptedWorld.settings().withPending(2000, 8 << 20), 1);
+    for (int i = 0; i < 2000; i++) {
+      assertFalse(world.submit(ClientRequest.put(bytes("k"), bytes("v"))).isEnded());
+    }
+    Transaction renewal = new Transaction().renewTicket("lock", 7).asRenewal();
+    assertFalse(world.submit(ClientRequest.transact(renewal)).isEnded());
+    assertTrue(world.sent.stream().anyMatch(frame -> frame.command() == ClientCommand.TXN));
+  }
+
+  @Test
   void beyondTheBoundOfPendingBytesSubmittingIsAnsweredBusy() {
     ScriptedWorld world =
         ScriptedWorld.ready(ScriptedWorld.settings().withPending(1000, 3 << 20), 1);

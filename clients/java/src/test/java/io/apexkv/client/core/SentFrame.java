@@ -60,6 +60,7 @@ public record SentFrame(
         parts = payload + 4 + buffer.getInt(payload) + 1;
         operation = buffer.get(parts - 1);
       }
+      case ClientCommand.TXN -> {}
       default -> Assertions.assertEquals(end, payload, "no payload");
     }
     String key = "";
