@@ -27,7 +27,8 @@ import io.apexkv.kernel.map.ServerRow;
  *   <li>One replica at a time comes to a server, and one leaves it.
  *   <li>Most voters of each new target answer.
  *   <li>No partition changes while a third of the members do not answer. That is more likely a
- *       fault of the network. A server that was declared lost is no member.
+ *       fault of the network. A server that was declared lost is no member. A policy that lists its
+ *       voters has no such pause, because an operator has asked for each change.
  * </ul>
  */
 public final class Rebalancer {
@@ -64,6 +65,8 @@ public final class Rebalancer {
   /** A silent member without replicas does not count: it was never started, or is mended. */
   private static boolean isPaused(Survey survey) {
     int silent = Long.bitCount(survey.members & survey.used & ~survey.answering);
-    return silent > 0 && 3 * silent >= silent + Long.bitCount(survey.answering);
+    return silent > 0
+        && survey.map.policy().voters().isEmpty()
+        && 3 * silent >= silent + Long.bitCount(survey.answering);
   }
 }

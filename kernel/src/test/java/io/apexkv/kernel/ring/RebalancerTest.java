@@ -156,6 +156,21 @@ class RebalancerTest {
   }
 
   @Test
+  void aSilentLearnerDoesNotDelayAPromotion() {
+    MapModel one = new MapModel(1, 1);
+    one.map = one.map.withLevel(ClusterLevel.FOUR);
+    assertTrue(one.ask(fiveCopiesWithVoters(1)));
+    one.join();
+    one.join();
+    one.rest();
+    one.seems(3, Liveness.SILENT);
+    assertTrue(one.ask(fiveCopiesWithVoters(2)));
+    one.rest();
+    assertEquals(List.of(2), one.voters(0));
+    assertEquals(List.of(2), one.voters(1));
+  }
+
+  @Test
   void aListWithTooFewOfAGroupsServersIsIgnored() {
     MapModel three = new MapModel(3, 1);
     three.map = three.map.withLevel(ClusterLevel.FOUR);

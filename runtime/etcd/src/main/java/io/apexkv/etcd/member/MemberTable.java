@@ -51,7 +51,11 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
                 rows, row -> row.server() == 0 && row.address().equals(server.address()));
       }
       if (at >= 0) {
-        rows.set(at, rows.get(at).on(server));
+        ClusterMember row = rows.get(at).on(server);
+        // A refound gives the surviving learner a vote.
+        boolean isPromoted =
+            row.state() == State.LEARNER && map.policy().voters().contains(server.id());
+        rows.set(at, isPromoted ? row.with(State.VOTER) : row);
       } else {
         long id = (Mix.mix64(map.identity().lineage() + server.id()) >>> 1) | 1;
         rows.add(

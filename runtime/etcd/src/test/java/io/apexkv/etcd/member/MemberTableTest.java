@@ -141,6 +141,14 @@ class MemberTableTest {
   }
 
   @Test
+  void aLearnerThatARefoundHasListedIsAVoter() {
+    MemberTable table = joined(founded(1, 1).add(unstarted("h:4")), "h:4");
+    ClusterMap map = table.map().with(new ClusterMap.Policy(1, 1000, 0, 0, List.of(4)));
+    assertEquals(
+        State.VOTER, MemberTable.merge(map, Set.of(4), table.rows(), "http://").member(42).state());
+  }
+
+  @Test
   void aLearnerDoesNotCountWhenAVoterIsRemoved() {
     MemberTable stopped = joined(founded(2, 1, 2).add(unstarted("h:4")), "h:4");
     MemberTable table =
