@@ -80,7 +80,7 @@ public record MemberAdmin(LocalMember local) {
     await(() -> local.table().member(id).peerUrl().equals(url));
   }
 
-  /** Returns when the member can be shut down safely. */
+  /** Returns when the quorum is etcd's, so that the member can be shut down. */
   public void remove(long id) {
     update(table -> table.remove(id));
     await(() -> !local.table().stillNeeds(id) || (id == local.id() && hasLeft()));

@@ -225,10 +225,13 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
     return map.allows(FeatureGate.MIN_VOTERS) || joined().size() % 2 == 1;
   }
 
-  /** Whether the cluster may lose its quorum if this removed member is shut down now. */
+  /** Whether a removed member that is to lose its votes still counts in a quorum. */
   boolean stillNeeds(long id) {
     return rows.stream()
-        .anyMatch(row -> row.id() == id && row.state() == State.LEAVING && !keepsQuorum(joined()));
+        .filter(row -> row.id() == id && row.state() == State.LEAVING)
+        .flatMap(
+            row -> map.assignments().stream().map(group -> group.reported().onServer(row.server())))
+        .anyMatch(replica -> replica != null && !replica.isLearner());
   }
 
   boolean mustStop(int server) {

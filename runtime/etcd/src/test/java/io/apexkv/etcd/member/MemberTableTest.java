@@ -84,6 +84,12 @@ class MemberTableTest {
   }
 
   @Test
+  void theRemovalOfAStoppedMemberAwaitsTheSmallerQuorum() {
+    MemberTable table = without(founded(4, 1, 2, 3), 4);
+    assertTrue(table.stillNeeds(table.ofServer(4).orElseThrow().id()));
+  }
+
+  @Test
   void aRemovalMustLeaveAQuorum() {
     assertRefused("unhealthy cluster", () -> without(founded(3, 1, 2), 2));
     assertRefused("not enough started members", () -> without(founded(1, 1), 1));
