@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -230,6 +231,22 @@ class AsEtcdCommandTest {
     String error = assertThrows(UserMistake.class, () -> prepare(list + "a=http://a:1")).toString();
     assertTrue(error.contains("use --id 2"), error);
     assertTrue(prepare(list + "z=http://z:1").contains("--id=1"));
+  }
+
+  @Test
+  void anOlderDirectoryIsClosedToOtherUsers() throws Exception {
+    Path data = Files.createDirectory(directory.resolve("apexkv"));
+    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
+    prepare("--name=default");
+    assertTrue(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)).endsWith("---"));
+  }
+
+  @Test
+  void anHttpMemberIgnoresPeerCertificatesThatItCannotRead() {
+    EtcdFlags flags =
+        new EtcdFlags(List.of("--data-dir=" + directory, "--peer-cert-file=missing"), Map.of());
+    assertFalse(new EtcdConfig(flags).peerTls().isOn());
+    assertTrue(flags.ignored().toString().contains("--peer-cert-file"), flags.ignored().toString());
   }
 
   @Test
