@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 /**
  * The memory budget for all in-flight etcd requests and responses. Large responses may fill three
  * quarters, and large requests and watches seven eighths. So lists block no write, and nothing
- * large blocks a lease renewal.
+ * large blocks a lease renewal. Calls of up to a sixteenth may exceed each limit by that much, so
+ * slow readers of long lists block no read of one value.
  *
  * <p>While calls wait for memory or are refused, those whose clients have stopped reading are
  * aborted.
@@ -181,7 +182,8 @@ final class CallMemoryBudget {
       long ofOthers = usedBytes - heldBytes();
       long asSmall = Math.min(SMALL_CALL_BYTES, maxBytes - ofOthers);
       long asLarge = Math.min(maxBytesPerCall(), limit - ofOthers);
-      return Math.max(heldBytes(), Math.max(asSmall, asLarge));
+      long asMedium = Math.min(maxBytes / 16, limit + maxBytes / 16 - ofOthers);
+      return Math.max(Math.max(heldBytes(), asSmall), Math.max(asMedium, asLarge));
     }
 
     private long heldBytes() {

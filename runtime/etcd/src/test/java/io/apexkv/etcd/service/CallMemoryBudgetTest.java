@@ -42,6 +42,14 @@ class CallMemoryBudgetTest {
   }
 
   @Test
+  void listsLeaveMemoryForTheReadOfOneValue() {
+    assertTrue(budget.new Account(() -> {}).tryReserveResponse(6 * MIB));
+    assertTrue(budget.new Account(() -> {}).tryReserveResponse(MIB / 2));
+    assertFalse(budget.new Account(() -> {}).tryReserveResponse(MIB / 4));
+    assertTrue(budget.new Account(() -> {}).tryReserveRequest(MIB / 2));
+  }
+
+  @Test
   void onlyStalledCallsAreAbortedAndOnlyIfMemoryIsShort() {
     var stalled = budget.new Account(() -> served.add("stalled is aborted"));
     var slow = budget.new Account(() -> served.add("slow is aborted"));
