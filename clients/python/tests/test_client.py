@@ -268,6 +268,15 @@ class ProcessTest(unittest.TestCase):
         thread.join(10)
         self.assertFalse(thread.is_alive())
 
+    def test_a_renewal_passes_a_full_window_and_the_limit_of_pending_requests(self):
+        client = self.connect(timeout=600, attempt_timeout=600)
+        lock = client.lock("l", 3600)
+        self.cluster.faults.append({"on": "COMMAND", "do": "silence", "times": 16_384})
+        for _ in range(16_384):
+            client.put_async("k", "v")
+        self.assertRegex(str(client.put_async("k", "v").exception(30)), "^BUSY")
+        self.assertTrue(lock.fenced().transact_async(lock._renewal).result(30).results[0].found)
+
     def test_a_signal_handler_can_close_the_client_while_a_request_is_submitted(self):
         loop = self.client._runner.loop()
         ended = []

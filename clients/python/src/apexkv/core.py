@@ -69,7 +69,7 @@ class Core:
             self.end(call, FailedError(CLOSED))
         elif call.is_outdated:
             self.end(call, FencedError(era.OVER))
-        elif len(self._open) >= self.settings.pending or is_too_much:
+        elif (len(self._open) >= self.settings.pending or is_too_much) and not call.is_renewal:
             self.end(call, FailedError("BUSY: %d requests of this client are pending" % len(self._open)))
         else:
             self._open[call] = None

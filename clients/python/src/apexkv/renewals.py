@@ -43,7 +43,7 @@ class Renewals:
         """The first request was answered. The first result of a renewal tells whether the thing was found."""
         self.era = self._client._era()
         self.era.set_when_over(self.lost)
-        renewal._within(self.era)
+        renewal._within(self.era)._is_renewal = True
         threading.Thread(target=self._run, args=(renewal,), name="apexkv-renewals", daemon=True).start()
 
     def is_alive(self) -> bool:

@@ -57,6 +57,7 @@ class Call:
         self.key = key  # decides its group
         self.result = result  # raises FailedError if the answer says that nothing was changed
         self.is_write = is_write
+        self.is_renewal = False  # of a lease or lock; the limits of pending requests do not apply
         self.named_group = named_group  # of a request that is for a group, not for a key
         self.read_flag = read_flag  # lets a node answer that does not lead
         self.address: Optional[str] = None  # of the one node that shall answer

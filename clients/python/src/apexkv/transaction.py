@@ -79,6 +79,7 @@ class Transaction:
         self._clauses: List[_Clause] = []
         self._section = IF
         self._era: Optional[Era] = None
+        self._is_renewal = False
 
     def if_absent(self, key: Text) -> Transaction:
         """Holds if the key is absent."""
@@ -208,6 +209,8 @@ def call_of(*parts: Transaction) -> Call:
     sections = [clause.section for clause in clauses]
     call = Call(wire.TXN, payload, clauses[0].key, lambda answer: _decode(answer.payload, sections), is_write=writes)
     call.eras = [part._era for part in parts if part._era is not None]
+    if parts[-1]._is_renewal:  # it may be applied twice, so it is sent like a read: without a session
+        call.is_renewal, call.is_write = True, False
     return call
 
 
