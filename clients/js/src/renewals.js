@@ -4,7 +4,7 @@ const check = require('./checks');
 const { now, Timer, onAbort, sleep } = require('./core/time');
 const { closeOnDispose } = require('./dispose');
 const { FencedError } = require('./errors');
-const { within } = require('./transaction');
+const { asRenewal, within } = require('./transaction');
 
 const LEAST_MILLIS = 100; // a shorter time to live would not outlast an election
 const MOST_MILLIS = 86_400_000;
@@ -79,7 +79,7 @@ class Renewals {
     const clientClosed = () => this.#lose('its client was closed');
     const forgetClient = onAbort(this.#closed, clientClosed);
     this.era = this.#client[ERA];
-    within(this.era, renewal);
+    within(this.era, asRenewal(renewal));
     const forgetEra = onAbort(this.era, () => this.#lose('its cluster has been replaced'));
     this.#confirmed(this.#sentAt);
     if (this.#closed.aborted) clientClosed();

@@ -59,6 +59,14 @@ function within(era, transaction) {
   return transaction;
 }
 
+const renewals = new WeakSet();
+
+/** Marks the renewal of a lease or lock, and returns it. It may be applied twice, so it is sent without a session. */
+function asRenewal(transaction) {
+  renewals.add(transaction);
+  return transaction;
+}
+
 class Transaction {
   #clauses = [];
   #section = Section.IF;
@@ -163,7 +171,7 @@ class Transaction {
     const copy = new Transaction().whileHolding(lock, token);
     for (const clause of this.#clauses) copy.#push(clause);
     copy.#section = this.#section;
-    return within(eras.get(this), copy);
+    return within(eras.get(this), renewals.has(this) ? asRenewal(copy) : copy);
   }
 
   #add(kind, key, number = 0, value = EMPTY) {
@@ -207,10 +215,11 @@ function transactionRequest(transaction) {
     u64(number),
     string(value),
   ]);
-  const isWrite = clauses.some(({ kind }) => kind > Kind.GET && kind !== Kind.TTL);
+  const isRenewal = renewals.has(transaction);
+  const isWrite = !isRenewal && clauses.some(({ kind }) => kind > Kind.GET && kind !== Kind.TTL);
   const sections = clauses.map(({ section }) => section);
   const answers = { [Answer.RESULTS]: (payload) => readResults(payload, sections) };
-  return onKey(Command.TXN, clauses[0].key, fields, answers, { isWrite, era: eras.get(transaction) });
+  return onKey(Command.TXN, clauses[0].key, fields, answers, { isWrite, isRenewal, era: eras.get(transaction) });
 }
 
 function readResults(payload, sections) {
@@ -234,4 +243,4 @@ function readResult(payload) {
   throw new MalformedFrame(`it gave an operation a result of the unknown kind ${kind}`);
 }
 
-module.exports = { Transaction, transactionRequest, within };
+module.exports = { Transaction, transactionRequest, asRenewal, within };

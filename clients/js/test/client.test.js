@@ -26,7 +26,7 @@ function connect(t, ...parameters) {
   return client;
 }
 
-/** A node that gives a session, and answers nothing else. It emits 'command' for each write. */
+/** A node that gives a session, and answers nothing else. It emits 'command' for each write, and 'txn'. */
 async function silentNode(t) {
   const server = net.createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -46,6 +46,7 @@ async function silentNode(t) {
           if (request.code === Command.DESCRIBE) answer(Answer.DESCRIPTION, ...description);
           if (request.code === Command.OPEN_SESSION) answer(Answer.SESSION, u64(1), u32(1), u32(0), u64(600_000));
           if (request.code === Command.COMMAND) server.emit('command');
+          if (request.code === Command.TXN) server.emit('txn');
         }
       });
   });
@@ -134,6 +135,21 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
     const codes = Promise.all(Array.from({ length: 64 }, () => client.put('k', value).catch((error) => error.code)));
     client.close();
     assert.deepEqual(await codes, [...Array(63).fill('CLOSED'), 'BUSY']);
+  });
+
+  it('sends a renewal past a full window and the limit of pending requests', async (t) => {
+    const { address, server } = await silentNode(t);
+    const client = connect(t, address, { timeoutMillis: 60_000, attemptTimeoutMillis: 60_000 });
+    client.put('k', 'v').catch(() => {});
+    await once(server, 'command');
+    for (let i = 1; i < 16_384; i++) client.put('k', 'v').catch(() => {});
+    await assert.rejects(client.put('k', 'v'), { code: 'BUSY' });
+    const closing = new AbortController();
+    t.after(() => closing.abort());
+    const renewals = new Renewals(client.fenced('outer', 1), closing.signal, 3000);
+    renewals.begin(new Transaction().renewTicket('l', 2));
+    const sent = once(server, 'txn').then(() => 'sent');
+    assert.equal(await Promise.race([sent, renewals.lost.then(() => 'lost')]), 'sent');
   });
 
   it('has timers that are never early', async () => {

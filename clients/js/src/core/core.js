@@ -80,6 +80,7 @@ class Core {
     if (this.closed.aborted) throw new FailedError(CLOSED);
     if (request.era?.aborted) throw new FencedError(REPLACED);
     if (signal?.aborted) throw new FailedError(ABORTED, { cause: signal.reason });
+    if (request.isRenewal) return;
     if (this.#calls.size >= MOST_PENDING || this.#pendingBytes + request.payload.length > MOST_PENDING_BYTES) {
       throw new FailedError(`BUSY: ${this.#calls.size} requests of this client are pending; wait for some of them`);
     }

@@ -4,7 +4,8 @@
 //
 //     command, payload   as they go over the wire without a session
 //     answers            by the code of each definite answer: makes the result of its payload, or an ApexError
-//     isWrite            if it may change something
+//     isWrite            if it may change something, and must not be applied twice
+//     isRenewal          if it renews a lease or lock: the limits of pending requests do not apply
 //     key                if the group of this key has to get it; or
 //     group              if this group has to get it; or
 //     address            if this node has to get it. Without all three, any node can answer
