@@ -17,6 +17,9 @@ type call struct {
 	readFrom ReadFrom
 	eras     []*era // of the tokens and lease ids that it carries
 
+	// A renewal of a lease or lock may be applied twice. So it has no session, and it does not count as pending.
+	isRenewal bool
+
 	// Where it goes: to the group of a key, to one group, to one address, to the node for a key of a quorum keyspace,
 	// or else to any node.
 	key       string
@@ -57,6 +60,9 @@ func (c *cluster) do(ctx context.Context, k *call) error {
 	}
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
+	if k.isRenewal {
+		return c.pursue(ctx, k)
+	}
 	if !c.pending.enter(ctx, len(k.payload)) {
 		return interrupted(ctx, "too many requests of this client are pending")
 	}

@@ -1,9 +1,11 @@
 package apexkv
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"net"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -30,6 +32,32 @@ func TestARequestWaitsForRoomAmongThePendingOnes(t *testing.T) {
 		if !pending.enter(patient, bound.bytes) {
 			t.Errorf("%v: the room of a request that has ended is not given to the next", bound)
 		}
+	}
+}
+
+func TestARenewalPassesTheQueueOfWritesAndTheLimitOfPendingRequests(t *testing.T) {
+	node := exec.Command("python3", "../conformance/cluster.py")
+	output := bufio.NewReader(must(node.StdoutPipe()))
+	if err := node.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer node.Wait()
+	defer node.Process.Kill()
+	client := must(New(strings.TrimSpace(must(output.ReadString('\n')))))
+	defer client.Close()
+	lock := must(client.Lock(background, "l", time.Hour))
+	c := client.cluster
+	for i := 0; i < mostPending; i++ {
+		c.pending.enter(background, 0)
+	}
+	placement, id, _ := c.placed(background)
+	c.groupOf(id, placement.groupOf("l")).writers.enter(background) // like a write that waits for a full window
+
+	lock.renewals.hurry.raise()
+	select {
+	case <-lock.renewals.results:
+	case <-time.After(10 * time.Second):
+		t.Error("the renewal was not confirmed")
 	}
 }
 

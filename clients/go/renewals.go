@@ -42,6 +42,7 @@ func checkRenewedLife(timeToLive time.Duration) error {
 func (c *Client) keep(sentAt time.Time, timeToLive time.Duration, renewal, ending *Transaction) *renewals {
 	era := c.cluster.era()
 	renewal.era, ending.era = era, era
+	renewal.isRenewal = true
 	life, stop := context.WithCancel(era.life)
 	r := &renewals{
 		client: c, era: era, timeToLive: timeToLive, renewal: renewal, ending: ending, stop: stop, hurry: newSignal(),

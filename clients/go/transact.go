@@ -45,7 +45,7 @@ func (c *Client) Transact(ctx context.Context, t *Transaction) (TransactionResul
 		return TransactionResult{}, invalid("a transaction has 1 to 64 comparisons and operations, not %d", len(clauses))
 	}
 
-	k := &call{command: cmdTransact, key: clauses[0].key}
+	k := &call{command: cmdTransact, key: clauses[0].key, isRenewal: t.isRenewal}
 	for _, f := range c.fences {
 		k.eras = append(k.eras, f.era)
 	}
@@ -55,7 +55,7 @@ func (c *Client) Transact(ctx context.Context, t *Transaction) (TransactionResul
 	var inSection [sectionElse + 1]int
 	for _, each := range clauses {
 		k.payload = k.payload.str(each.key).u8(byte(each.section)).u8(byte(each.kind)).u64(uint64(each.number)).str(each.value)
-		k.isWrite = k.isWrite || each.kind.writes()
+		k.isWrite = k.isWrite || each.kind.writes() && !t.isRenewal
 		inSection[each.section]++
 	}
 	var aborted error

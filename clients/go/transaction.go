@@ -29,6 +29,8 @@ type Transaction struct {
 	section section // of the last clause
 	err     error   // the first invalid argument
 	era     *era    // of one that a lock or lease has made
+
+	isRenewal bool // see call.isRenewal
 }
 
 type clause struct {
