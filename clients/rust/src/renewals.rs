@@ -68,8 +68,8 @@ impl Renewals {
     pub fn begin(client: &ApexClient, terms: Terms, asked_at: Instant) -> Renewals {
         let state = Arc::new(Monitor::new(State { lost_at: terms.lost_at(asked_at), is_released: false }));
         client.eras.enrol(terms.era, Arc::<Monitor<State>>::downgrade(&state));
-        let terms =
-            Terms { renewal: terms.renewal.within(terms.era), release: terms.release.within(terms.era), ..terms };
+        let renewal = terms.renewal.within(terms.era).into_renewal();
+        let terms = Terms { renewal, release: terms.release.within(terms.era), ..terms };
         let shared = Arc::new(Shared { client: client.clone(), terms, state });
         let own = Arc::clone(&shared);
         Renewals { shared, thread: Some(thread::spawn(move || own.renew(asked_at))) }
@@ -179,4 +179,20 @@ impl Shared {
 
 fn is_worth_another_try(result: &Result<()>) -> bool {
     matches!(result, Err(error) if error.word() != "CLOSED")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The dialogues check that it has no session.
+    #[test]
+    fn a_renewal_passes_the_limit_of_pending_requests() {
+        let client = ApexClient::connect("127.0.0.1:1").unwrap().with_timeout(Duration::from_secs(600));
+        let _pending: Vec<_> = (0..16_384).map(|_| client.begin_get("k").unwrap()).collect();
+        let hasty = client.with_timeout(Duration::from_millis(10));
+        let renewal = Transaction::new().renew_ticket("l", 1);
+        assert_eq!(hasty.transact(&renewal).unwrap_err().word(), "BUSY");
+        assert_eq!(hasty.transact(&renewal.into_renewal()).unwrap_err().word(), "TIMEOUT");
+    }
 }

@@ -51,6 +51,8 @@ pub struct Request {
     /// Without a session.
     pub payload: Vec<u8>,
     pub is_write: bool,
+    /// Of a lease or lock. The limits of pending requests do not apply.
+    pub is_renewal: bool,
     pub read_from: ReadFrom,
     /// Of the oldest token or lease id that it carries.
     pub era: Option<u64>,
@@ -59,7 +61,8 @@ pub struct Request {
 impl Request {
     /// A request that changes no key.
     pub fn new(command: Command, target: Target, payload: Payload) -> Request {
-        Request { command, target, payload: payload.0, is_write: false, read_from: ReadFrom::Leader, era: None }
+        let payload = payload.0;
+        Request { command, target, payload, is_write: false, is_renewal: false, read_from: ReadFrom::Leader, era: None }
     }
 
     /// A request whose payload begins with this key.

@@ -36,6 +36,7 @@ pub struct Transaction {
     problem: Option<Error>,
     /// Of one that a lock or lease has made.
     era: Option<u64>,
+    is_renewal: bool,
 }
 
 impl Transaction {
@@ -194,6 +195,11 @@ impl Transaction {
         Transaction { era: Some(era), ..self }
     }
 
+    /// Marks the renewal of a lease or lock. It may be applied twice, so it is sent like a read: without a session.
+    pub(crate) fn into_renewal(self) -> Transaction {
+        Transaction { is_renewal: true, ..self }
+    }
+
     fn checked(&self) -> Result<&[Clause]> {
         self.problem.clone().map_or(Ok(&self.clauses), Err)
     }
@@ -235,6 +241,8 @@ impl ApexClient {
         let shape = results::Shape::of(&clauses);
         let mut request = clauses::request(&clauses)?;
         request.era = self.fence_era.into_iter().chain(transaction.era).min();
+        request.is_renewal = transaction.is_renewal;
+        request.is_write &= !transaction.is_renewal;
         Ok(self.ask(request, move |answer| Some(shape.decode(answer)?.map(part))))
     }
 }

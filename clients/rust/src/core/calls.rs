@@ -70,7 +70,9 @@ impl Core {
     }
 
     pub(super) fn submit(&mut self, request: Request, mut reply: Box<dyn Reply>, deadline: Instant) {
-        if self.calls.len() >= MOST_PENDING || self.pending_bytes + request.payload.len() > MOST_PENDING_BYTES {
+        let is_full =
+            self.calls.len() >= MOST_PENDING || self.pending_bytes + request.payload.len() > MOST_PENDING_BYTES;
+        if is_full && !request.is_renewal {
             let pending = self.calls.len();
             return reply.fail(Error::Failed(format!("BUSY: {pending} requests of this client are pending")));
         }
