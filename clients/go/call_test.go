@@ -61,6 +61,31 @@ func TestARenewalPassesTheQueueOfWritesAndTheLimitOfPendingRequests(t *testing.T
 	}
 }
 
+func TestSlowWritesAreNotReplacedAndFastOnesWidenTheWindowAgain(t *testing.T) {
+	c := clientOfNobody(t, WithAttemptTimeout(time.Hour), WithTimeout(time.Hour)).cluster
+	s := &session{window: 1024, limit: 1024, lowest: 1, next: 1, settled: map[uint64]bool{}, room: newSignal()}
+	var sent []*call
+	fill := func() {
+		for k := new(call); c.number(k, s); k = new(call) {
+			sent = append(sent, k)
+		}
+	}
+	answer := func(took time.Duration) {
+		sent[0].numberedAt = time.Now().Add(-took)
+		c.settle(sent[0])
+		sent = sent[1:]
+		fill()
+	}
+	fill()
+	for i := 0; i < 1024; i++ {
+		answer(time.Hour)
+	}
+	afterSlow := len(sent)
+	if answer(0); afterSlow != 64 || len(sent) != 65 {
+		t.Errorf("%d writes are in flight after slow ones, and %d after a fast one", afterSlow, len(sent))
+	}
+}
+
 func TestARequestThatHasEndedTakesNoRoom(t *testing.T) {
 	client := clientOfNobody(t, WithTimeout(time.Millisecond))
 	_ = client.Put("k", "v")

@@ -7,6 +7,7 @@ import (
 
 const (
 	sessionWindow = 1024 // writes of one group that may be unanswered at a time
+	minLimit      = 64   // the smallest congestion window
 	sessionBytes  = 33   // what COMMAND puts before an operation
 )
 
@@ -15,6 +16,7 @@ const (
 type session struct {
 	id         uint64
 	window     uint64
+	limit      uint64 // the congestion window: how much of the window it uses now
 	timeToLive time.Duration
 	usedAt     time.Time // no later than the last use that the group noticed
 	lowest     uint64    // no answer below this number is awaited
@@ -29,12 +31,24 @@ func (s *session) decode(a *answer) bool {
 	if s.window > sessionWindow {
 		s.window = sessionWindow
 	}
+	s.limit = s.window
 	return a.code == ansSession && a.isDone() && s.id > 0 && s.window > 0 && s.timeToLive > 0
 }
 
 // isStale says whether the session was unused for so long that the group may end it soon.
 func (s *session) isStale() bool {
 	return s.lowest == s.next && time.Since(s.usedAt) >= s.timeToLive/2
+}
+
+// adaptLimit keeps slow writes from being replaced. So a backlog waits in the client, and not in the socket ahead of
+// renewals.
+func (s *session) adaptLimit(wasSlow bool) {
+	if !wasSlow && s.limit < s.window {
+		s.limit++
+	}
+	for wasSlow && s.limit > minLimit && s.limit > s.next-s.lowest {
+		s.limit--
+	}
 }
 
 // enrol gives a write the next number of its group's session. It opens a session, or waits for room, if it must.
@@ -84,7 +98,7 @@ func (c *cluster) openSession(ctx context.Context, g *group) (*session, error) {
 func (c *cluster) number(k *call, s *session) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if s.next-s.lowest >= s.window {
+	if s.next-s.lowest >= s.limit {
 		return false
 	}
 	k.session, k.number, k.numberedAt = s, s.next, time.Now()
@@ -115,6 +129,7 @@ func (c *cluster) settle(k *call) {
 	for s.settled[k.number] = true; s.settled[s.lowest]; s.lowest++ {
 		delete(s.settled, s.lowest)
 	}
+	s.adaptLimit(k.inDoubt || time.Since(k.numberedAt) > c.attemptTimeout/2)
 	k.session = nil
 	s.room.raise()
 }

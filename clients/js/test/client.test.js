@@ -14,6 +14,7 @@ const { ApexClient, Transaction, FailedError, UnknownOutcomeError } = require('.
 const { lookupThatRemembers } = require('../src/core/names');
 const { Timer, now } = require('../src/core/time');
 const { Command, Answer, ByteQueue, takeFrame, frame, u32, u64, string } = require('../src/core/wire');
+const { Writes } = require('../src/core/writes');
 const { Renewals } = require('../src/renewals');
 const { mergedScan, scanOf } = require('../src/scan');
 const { clusterDigest } = require('../src/watch/position');
@@ -150,6 +151,24 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
     renewals.begin(new Transaction().renewTicket('l', 2));
     const sent = once(server, 'txn').then(() => 'sent');
     assert.equal(await Promise.race([sent, renewals.lost.then(() => 'lost')]), 'sent');
+  });
+
+  it('does not replace slow writes, and widens its window again after fast ones', () => {
+    const sent = [];
+    let grant;
+    const core = {
+      closed: { aborted: false },
+      settings: { attemptTimeoutMillis: 1500 },
+      begin: (request, done) => ((grant = done), { firstSentAt: now() }),
+      dispatch: (call) => sent.push(call),
+    };
+    const writes = new Writes(core, 1);
+    for (let i = 0; i < 2000; i++) writes.add({ session: null });
+    grant(null, { id: 1, window: 1024, timeToLiveMillis: 600_000 });
+    for (let i = 0; i < 1024; i++) writes.remove(Object.assign(sent.shift(), { firstSentAt: now() - 1000 }));
+    assert.equal(sent.length, 64);
+    writes.remove(sent.shift());
+    assert.equal(sent.length, 65);
   });
 
   it('has timers that are never early', async () => {

@@ -24,6 +24,8 @@ import counter  # noqa: E402
 import wire  # noqa: E402
 from apexkv import ApexClient, FailedError, Scan, Transaction  # noqa: E402
 from apexkv.names import Names  # noqa: E402
+from apexkv.state import Call, Group, Session, Settings  # noqa: E402
+from apexkv.writes import Writes  # noqa: E402
 from cluster import Cluster  # noqa: E402
 from store import numbered  # noqa: E402
 
@@ -162,6 +164,23 @@ class ArgumentsTest(unittest.TestCase):
         self.client.close()
         with self.assertRaisesRegex(FailedError, "CLOSED"):
             self.client.get("k")
+
+
+class WritesTest(unittest.TestCase):
+    def test_slow_writes_are_not_replaced_and_fast_ones_widen_the_window_again(self):
+        sent, group = [], Group()
+        group.session = Session(1, 1024, 600, 0)
+        core = mock.Mock(groups={1: group}, settings=Settings(), is_closed=False, dispatch=sent.append)
+        core.timers.now, writes = 1, Writes(core)
+        for n in range(2000):
+            call = Call(0, is_write=True)
+            call.group, call.first_sent_at = 1, 0 if n < 1024 else 1
+            writes.add(call)
+        for _ in range(1024):
+            writes.withdraw(sent.pop(0))
+        self.assertEqual(64, len(sent))
+        writes.withdraw(sent.pop(0))
+        self.assertEqual(65, len(sent))
 
 
 class NativeTest(unittest.TestCase):

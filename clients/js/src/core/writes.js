@@ -5,6 +5,7 @@ const requests = require('./requests');
 const { now } = require('./time');
 
 const WINDOW = 1024; // writes of one group that may be unanswered at a time
+const MIN_LIMIT = 64;
 
 /** Numbers the writes of one group. A write keeps its number however often it is sent, so it is applied once. */
 class Session {
@@ -12,17 +13,18 @@ class Session {
   lowestUnanswered = 1;
 
   #next = 1;
+  #limit; // the congestion window: how much of the window it uses now
   #unanswered = new Set();
 
   constructor({ id, window, timeToLiveMillis }, openedAt) {
     this.id = id;
-    this.window = Math.min(window, WINDOW);
+    this.window = this.#limit = Math.min(window, WINDOW);
     this.timeToLiveMillis = timeToLiveMillis;
     this.usedAt = openedAt; // no later than the last use that the group noticed
   }
 
   get hasRoom() {
-    return this.#next - this.lowestUnanswered < this.window;
+    return this.#next - this.lowestUnanswered < this.#limit;
   }
 
   /** Whether it was unused for so long that the group may soon end it. */
@@ -40,6 +42,12 @@ class Session {
     call.session = null;
     this.#unanswered.delete(call.number);
     while (this.lowestUnanswered < this.#next && !this.#unanswered.has(this.lowestUnanswered)) this.lowestUnanswered++;
+  }
+
+  /** Slow writes are not replaced. So a backlog waits in the client, and not in the socket ahead of renewals. */
+  adaptLimit(wasSlow) {
+    const wanted = wasSlow ? Math.min(this.#limit, this.#next - this.lowestUnanswered) : this.#limit + 1;
+    this.#limit = Math.min(this.window, Math.max(MIN_LIMIT, wanted));
   }
 }
 
@@ -65,8 +73,11 @@ class Writes {
   /** A write has its outcome, or was certainly not applied and goes elsewhere. */
   remove(call) {
     this.#queued.delete(call);
-    if (call.session !== null) {
-      call.session.remove(call);
+    const { session } = call;
+    if (session !== null) {
+      const tookMillis = now() - (call.firstSentAt ?? Infinity);
+      session.remove(call);
+      session.adaptLimit(call.mayBeApplied || tookMillis > this.#core.settings.attemptTimeoutMillis / 2);
       this.#pump();
     }
   }

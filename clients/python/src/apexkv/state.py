@@ -14,6 +14,9 @@ if TYPE_CHECKING:
 
 NEVER = float("inf")
 
+#: The smallest congestion window of a session.
+MIN_LIMIT = 64
+
 
 class Settings(NamedTuple):
     """How a client behaves. Times are in seconds."""
@@ -107,6 +110,7 @@ class Session:
     def __init__(self, identity: int, window: int, time_to_live: float, opened_at: float) -> None:
         self.id = identity
         self.window = window
+        self.limit = window  # the congestion window: how much of the window it uses now
         self.time_to_live = time_to_live
         self.used_at = opened_at  # no later than the last use that the group noticed
         self.calls: Dict[int, Call] = {}
@@ -123,9 +127,14 @@ class Session:
         while self.lowest < self.next and self.lowest not in self.calls:
             self.lowest += 1
 
+    def adapt_limit(self, was_slow: bool) -> None:
+        """Slow writes are not replaced. So a backlog waits in the client, and not in the socket ahead of renewals."""
+        wanted = min(self.limit, self.next - self.lowest) if was_slow else self.limit + 1
+        self.limit = min(self.window, max(MIN_LIMIT, wanted))
+
     @property
     def has_room(self) -> bool:
-        return self.next - self.lowest < self.window
+        return self.next - self.lowest < self.limit
 
     def is_stale(self, now: float) -> bool:
         """Unused for so long that the group may have ended it."""

@@ -26,7 +26,9 @@ class Writes:
         if call.is_write and call.group:
             self._core.groups[call.group].queued.pop(call, None)
             if call.session is not None:
+                took = 0 if call.first_sent_at is None else self._core.timers.now - call.first_sent_at
                 call.session.settle(call)
+                call.session.adapt_limit(call.may_be_applied or took > self._core.settings.attempt_timeout / 2)
                 self._pump(call.group)
 
     def opened(self, opening: Call, answer: wire.Answer) -> None:

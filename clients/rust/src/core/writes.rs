@@ -3,7 +3,7 @@
 
 use super::calls::Owner;
 use super::timers::Timer;
-use super::Core;
+use super::{Core, ATTEMPT_TIMEOUT};
 use crate::request::{Request, Target};
 use crate::wire::{self, Answer, Command, Payload};
 use std::cell::RefCell;
@@ -13,10 +13,14 @@ use std::time::{Duration, Instant};
 
 /// Writes of one group that may be unanswered at a time.
 const WINDOW: u32 = 1024;
+/// The smallest congestion window.
+const MIN_LIMIT: u64 = 64;
 
 pub struct Session {
     id: u64,
     window: u64,
+    /// The congestion window: how much of the window it uses now.
+    limit: u64,
     time_to_live: Duration,
     /// No later than the last use that the group noticed.
     used_at: Instant,
@@ -36,10 +40,17 @@ impl Session {
 
     /// The next number, if the window has room for it.
     fn take_number(&mut self) -> Option<u64> {
-        let number = Some(self.next).filter(|next| next - self.lowest_unanswered() < self.window)?;
+        let number = Some(self.next).filter(|next| next - self.lowest_unanswered() < self.limit)?;
         self.unanswered.insert(number);
         self.next += 1;
         Some(number)
+    }
+
+    /// Slow writes are not replaced. So a backlog waits in the client, and not in the socket ahead of renewals.
+    fn settle(&mut self, number: u64, was_slow: bool) {
+        self.unanswered.remove(&number);
+        let wanted = if was_slow { self.limit.min(self.next - self.lowest_unanswered()) } else { self.limit + 1 };
+        self.limit = wanted.max(MIN_LIMIT).min(self.window);
     }
 
     /// Whether it was unused for so long that the group may have ended it.
@@ -115,14 +126,16 @@ impl Core {
 
     /// Takes a call out of its lane and its session. Another write may get its room.
     pub(super) fn withdraw(&mut self, id: u64) {
+        let now = self.now;
         let call = self.call(id);
+        let was_slow = call.may_be_applied() || call.first_sent_at.map_or(false, |at| now - at > ATTEMPT_TIMEOUT / 2);
         let (group, numbered) = (call.group, call.numbered.take());
         if let Some(lane) = self.lanes.get_mut(&group) {
             lane.queued.remove(&id);
             lane.opening = lane.opening.filter(|&opening| opening != id);
         }
         if let Some(numbered) = numbered {
-            numbered.session.borrow_mut().unanswered.remove(&numbered.number);
+            numbered.session.borrow_mut().settle(numbered.number, was_slow);
             self.pump(group);
         }
     }
@@ -145,6 +158,7 @@ impl Core {
             (id > 0 && window > 0 && millis > 0).then(|| Session {
                 id,
                 window: window.min(WINDOW).into(),
+                limit: window.min(WINDOW).into(),
                 time_to_live: Duration::from_millis(millis),
                 used_at,
                 unanswered: BTreeSet::new(),
@@ -184,5 +198,23 @@ impl Core {
                 self.topology.links[leader].tell(Command::CloseSession, &payload);
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn slow_writes_are_not_replaced_and_fast_ones_widen_the_window_again() {
+        let (time_to_live, used_at, unanswered) = (Duration::MAX, Instant::now(), BTreeSet::new());
+        let mut session = Session { id: 1, window: 1024, limit: 1024, time_to_live, used_at, unanswered, next: 1 };
+        for number in 1..=1025 {
+            while session.take_number().is_some() {}
+            assert!(number <= 1024 || session.unanswered.len() == 64);
+            session.settle(number, number <= 1024);
+        }
+        while session.take_number().is_some() {}
+        assert_eq!(session.unanswered.len(), 65);
     }
 }
