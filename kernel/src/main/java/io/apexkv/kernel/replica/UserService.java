@@ -27,13 +27,13 @@ public final class UserService {
 
   private static final byte[] KEY = "users".getBytes(StandardCharsets.US_ASCII);
 
-  /** Without a leader of group 0, a restarted node serves with its own table after so many. */
-  private static final int CATCH_UP_ELECTION_TIMEOUTS = 4;
-
   private final GroupServices groups;
   private final MapService maps;
   private final KernelClock clock;
+
+  /** Without a leader of group 0, a restarted node serves with its own table after this time. */
   private final long catchUpTimeoutNanos;
+
   private final ByteBuffer key = ByteBuffer.wrap(KEY);
   private final ValueRef value = new ValueRef();
 
@@ -61,11 +61,11 @@ public final class UserService {
   private boolean isUnreadable;
 
   public UserService(
-      GroupServices groups, MapService maps, KernelClock clock, long electionTimeoutNanos) {
+      GroupServices groups, MapService maps, KernelClock clock, long catchUpTimeoutNanos) {
     this.groups = groups;
     this.maps = maps;
     this.clock = clock;
-    catchUpTimeoutNanos = CATCH_UP_ELECTION_TIMEOUTS * electionTimeoutNanos;
+    this.catchUpTimeoutNanos = catchUpTimeoutNanos;
   }
 
   /** The item of group 0 with which a restored cluster begins. It fills the buffer. */

@@ -141,7 +141,10 @@ public record Superblock(
   /** A flag: group 0 has a table of users. No client is served before that is read. */
   public static final int HAS_USERS = 8192;
 
-  /** A flag: the default user is no admin in that table. It is stored among the parts. */
+  /**
+   * A flag: the default user is no admin in that table. It is stored among the parts. A release
+   * clears it.
+   */
   static final int DEFAULT_RESTRICTED = 65_536;
 
   /** A flag: a restore has written a snapshot of group 0 with that table. */

@@ -137,7 +137,7 @@ public final class SuperblockNotes {
 
   /** Saves whether the default user is no admin, so that no lost entry can open this node. */
   public void restrictsDefault(boolean isRestricted) {
-    if (isRestricted != isDefaultRestricted() && allows(FeatureGate.DISK_FORMAT_7)) {
+    if (isRestricted != isDefaultRestricted()) {
       Superblock now = store.current();
       int flag = Superblock.DEFAULT_RESTRICTED;
       mapCommitVersion = store.write(isRestricted ? now.with(flag) : now.without(flag));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real servers are lost for good, and with them the majority. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
@@ -79,9 +79,13 @@ class RefoundEndToEndTest extends LocalClusterFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void theLossOfUsersStoresATableThatAdmitsNoAnonymousClient(boolean losesAll) throws IOException {
-    apex("up --secure --segment-bytes 4m --memory 128m", "--ports", Ports.someFree(1).toString())
+  @CsvSource({"true, 4", "false, 4", "false, 3"})
+  void theLossOfUsersStoresATableThatAdmitsNoAnonymousClient(boolean losesAll, int level)
+      throws IOException {
+    apex(
+            "up --secure --segment-bytes 4m --memory 128m --hold-level " + level,
+            "--ports",
+            Ports.someFree(1).toString())
         .ended(0);
     apex("user grant default admin").ended(0);
     apex("user revoke default admin").ended(0);
