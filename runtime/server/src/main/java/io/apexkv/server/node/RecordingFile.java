@@ -10,6 +10,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import org.slf4j.Logger;
 
 /**
@@ -31,7 +33,8 @@ final class RecordingFile implements Recorder.Output, Closeable {
   }
 
   /**
-   * Makes a file of this name, or of the first free one after it.
+   * Makes a file of this name, or of the first free one after it. It will hold values, so only its
+   * owner may read it.
    *
    * @throws StartRefused if its directory does not exist, or it can't be made there
    */
@@ -48,7 +51,11 @@ final class RecordingFile implements Recorder.Output, Closeable {
     }
     try {
       return new RecordingFile(
-          path, FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+          path,
+          FileChannel.open(
+              path,
+              Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
     } catch (IOException failed) {
       throw new StartRefused(
           "--record is '"

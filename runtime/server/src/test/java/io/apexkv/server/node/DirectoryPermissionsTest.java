@@ -25,6 +25,13 @@ class DirectoryPermissionsTest {
   }
 
   @Test
+  void onlyItsOwnerCanReadARecording() throws Exception {
+    Path file = directory.resolve("recording");
+    RecordingFile.create(file).close();
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+  }
+
+  @Test
   void otherUsersCannotReadAFormattedDirectory() throws Exception {
     DataDirectory.format(directory, new ClusterId(1, 2), 1, 1);
     assertEquals("rwxr-x---", permissions());
