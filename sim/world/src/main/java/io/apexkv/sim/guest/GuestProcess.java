@@ -54,6 +54,9 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
   private long monotonicNanos;
   private long wallMillis;
 
+  /** Time stands still during a call. A check sees the running clock, also of a paused node. */
+  private boolean isInCall;
+
   GuestProcess(GuestRun<M, G> run, int id, long seed, Host host) {
     this.run = run;
     this.id = id;
@@ -112,6 +115,7 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
   }
 
   private void call(Runnable action) {
+    isInCall = true;
     GuestRun.guarded(
         "node " + id,
         () -> {
@@ -119,6 +123,7 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
           followLeadership();
           run.called(id, started());
         });
+    isInCall = false;
   }
 
   /** Some faults wait for the next leader. */
@@ -161,12 +166,12 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
 
   @Override
   public long monotonicNanos() {
-    return monotonicNanos;
+    return isInCall ? monotonicNanos : run.world.node(id).clockNanos();
   }
 
   @Override
   public long wallMillis() {
-    return wallMillis;
+    return isInCall ? wallMillis : run.world.node(id).clockMillis();
   }
 
   @Override

@@ -7,6 +7,8 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,34 +16,43 @@ import java.util.stream.Stream;
 
 /**
  * The text by which a history compares and shows a value: its {@code toString}, with the contents
- * of arrays and buffers.
+ * of arrays and buffers, and with sets and maps in sorted order.
  */
 final class ValueText {
-
-  /** How arrays and buffers print themselves. */
-  private static final Pattern OPAQUE = Pattern.compile("\\[[A-Z][\\w.$;]*@|ByteBufferR?\\[pos=");
 
   private ValueText() {}
 
   static String of(@Nullable Object value) {
-    String text = String.valueOf(value);
-    if (value == null || !OPAQUE.matcher(text).find()) {
-      return text;
-    }
     return switch (value) {
+      case null -> "null";
       case byte[] bytes -> "0x" + HexFormat.of().formatHex(bytes);
       case ByteBuffer buffer -> of(bytesOf(buffer));
-      case Optional<?> optional -> "Optional" + ofAll(optional.stream());
-      case Map<?, ?> map -> ofAll(map.entrySet().stream());
+      case Optional<?> optional when optional.isPresent() -> "Optional[" + of(optional.get()) + "]";
+      case Map<?, ?> map -> join("{", map.entrySet().stream().map(ValueText::of).sorted(), "}");
       case Map.Entry<?, ?> entry -> of(entry.getKey()) + "=" + of(entry.getValue());
-      case Collection<?> parts -> ofAll(parts.stream());
-      case Record record when !ContentHash.componentsOf(record).isEmpty() ->
-          record.getClass().getSimpleName() + ofAll(ContentHash.componentsOf(record).stream());
-      default ->
-          value.getClass().isArray()
-              ? ofAll(IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)))
-              : text;
+      case Set<?> set -> join("[", set.stream().map(ValueText::of).sorted(), "]");
+      case Collection<?> parts -> join("[", parts.stream().map(ValueText::of), "]");
+      case Record record -> ofRecord(record);
+      default -> value.getClass().isArray() ? ofArray(value) : value.toString();
     };
+  }
+
+  /** A record's own {@code toString} decides how it shows its components, and which. */
+  private static String ofRecord(Record record) {
+    String text = record.toString();
+    for (Object component : ContentHash.componentsOf(record)) {
+      text =
+          text.replaceFirst(
+              Pattern.quote(String.valueOf(component)), Matcher.quoteReplacement(of(component)));
+    }
+    return text;
+  }
+
+  private static String ofArray(Object array) {
+    return join(
+        "[",
+        IntStream.range(0, Array.getLength(array)).mapToObj(i -> of(Array.get(array, i))),
+        "]");
   }
 
   private static byte[] bytesOf(ByteBuffer buffer) {
@@ -50,7 +61,7 @@ final class ValueText {
     return bytes;
   }
 
-  private static String ofAll(Stream<?> parts) {
-    return parts.map(ValueText::of).collect(Collectors.joining(", ", "[", "]"));
+  private static String join(String opening, Stream<String> parts, String closing) {
+    return parts.collect(Collectors.joining(", ", opening, closing));
   }
 }

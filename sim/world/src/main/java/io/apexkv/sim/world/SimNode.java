@@ -435,6 +435,11 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     return clock().monotonicNanos(world.nowNanos());
   }
 
+  /** What its wall clock shows now. */
+  public long clockMillis() {
+    return clock().wallMillis(world.nowNanos());
+  }
+
   /** Records each process that boots from now on. */
   public void recordProcesses(Consumer<ProcessRecording> listener) {
     recordings = listener;

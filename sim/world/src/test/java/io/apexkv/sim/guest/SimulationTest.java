@@ -18,8 +18,10 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
@@ -248,6 +250,34 @@ class SimulationTest {
       writesAndReads(written, wrap.apply(new byte[] {1, 0})).replay(CALM);
       Simulation<Object, Toy> wrong = writesAndReads(written, wrap.apply(new byte[] {0, 31}));
       assertSays("0x001f", fails("linearizable", () -> wrong.replay(CALM)));
+    }
+  }
+
+  @Test
+  void aHistoryIgnoresTheOrderOfSetsAndMapsButNotOfLists() {
+    NavigableMap<String, Integer> map = new TreeMap<>(Map.of("a", 1, "b", 2));
+    writesAndReads(new Parcel(map), new Parcel(map.descendingMap())).replay(CALM);
+    writesAndReads(map.keySet(), map.descendingKeySet()).replay(CALM);
+    fails("linearizable", () -> writesAndReads(List.of(1, 2), List.of(2, 1)).replay(CALM));
+  }
+
+  @Test
+  void anInvariantSeesTheClockOfAPausedNodeRun() {
+    Set<Long> readings = new TreeSet<>();
+    toys(toy -> toy.every(5, () -> {}))
+        .invariant(
+            "reads the clock of node 3",
+            all -> {
+              all.stream()
+                  .filter(toy -> toy.node.id() == 3)
+                  .forEach(toy -> readings.add(toy.node.monotonicNanos()));
+              return true;
+            })
+        .replay(CALM + "fault pause on 3 from 30ms until 90ms");
+    List<Long> nanos = List.copyOf(readings);
+    assertTrue(nanos.size() > 10);
+    for (int i = 1; i < nanos.size(); i++) {
+      assertTrue(nanos.get(i) - nanos.get(i - 1) < 25_000_000, nanos.toString());
     }
   }
 
