@@ -13,6 +13,7 @@ public record Fence(String lock, long token) {
       throw new IllegalArgumentException("only a request on keys can carry a token");
     }
     meaning.era = write.era;
+    meaning.isRenewal = write.isRenewal();
     ClientRequest guarded = ClientRequest.transact(meaning.fenced(lock, token));
     guarded.lateListener = write.lateListener;
     return guarded;

@@ -41,6 +41,7 @@ class BoundsTest {
     Transaction renewal = new Transaction().renewTicket("lock", 7).asRenewal();
     assertFalse(world.submit(ClientRequest.transact(renewal)).isEnded());
     assertTrue(world.sent.stream().anyMatch(frame -> frame.command() == ClientCommand.TXN));
+    assertTrue(new Fence("outer", 1).guard(ClientRequest.transact(renewal)).isRenewal());
   }
 
   @Test
