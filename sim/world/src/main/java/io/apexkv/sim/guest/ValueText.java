@@ -8,8 +8,6 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,20 +30,23 @@ final class ValueText {
       case Map.Entry<?, ?> entry -> of(entry.getKey()) + "=" + of(entry.getValue());
       case Set<?> set -> join("[", set.stream().map(ValueText::of).sorted(), "]");
       case Collection<?> parts -> join("[", parts.stream().map(ValueText::of), "]");
-      case Record record -> ofRecord(record);
+      case Record record when !isPlain(record) ->
+          record.getClass().getSimpleName() + of(ContentHash.componentsOf(record));
       default -> value.getClass().isArray() ? ofArray(value) : value.toString();
     };
   }
 
-  /** A record's own {@code toString} decides how it shows its components, and which. */
-  private static String ofRecord(Record record) {
-    String text = record.toString();
-    for (Object component : ContentHash.componentsOf(record)) {
-      text =
-          text.replaceFirst(
-              Pattern.quote(String.valueOf(component)), Matcher.quoteReplacement(of(component)));
-    }
-    return text;
+  /** Whether a value has no array, buffer, set or map, so that its own text shows it. */
+  private static boolean isPlain(@Nullable Object value) {
+    return switch (value) {
+      case null -> true;
+      case ByteBuffer _, Set<?> _, Map<?, ?> _ -> false;
+      case Optional<?> optional -> isPlain(optional.orElse(null));
+      case Map.Entry<?, ?> entry -> isPlain(entry.getKey()) && isPlain(entry.getValue());
+      case Collection<?> parts -> parts.stream().allMatch(ValueText::isPlain);
+      case Record record -> isPlain(ContentHash.componentsOf(record));
+      default -> !value.getClass().isArray();
+    };
   }
 
   private static String ofArray(Object array) {

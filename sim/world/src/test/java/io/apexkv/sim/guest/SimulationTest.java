@@ -241,10 +241,18 @@ class SimulationTest {
             });
   }
 
+  private record Defensive(ByteBuffer content) {
+    @Override
+    public ByteBuffer content() {
+      return content.asReadOnlyBuffer();
+    }
+  }
+
   @Test
   void aHistoryComparesBytesByTheirContents() {
     List<Function<byte[], Object>> wrappings = new ArrayList<>(wrappings().subList(0, 4));
     wrappings.add(bytes -> new Parcel(List.of(Map.of("key", Optional.of(ByteBuffer.wrap(bytes))))));
+    wrappings.add(bytes -> new Defensive(ByteBuffer.wrap(bytes)));
     for (Function<byte[], Object> wrap : wrappings) {
       Object written = wrap.apply(new byte[] {1, 0});
       writesAndReads(written, wrap.apply(new byte[] {1, 0})).replay(CALM);
