@@ -10,9 +10,8 @@ import java.util.function.Consumer;
 
 /**
  * The memory budget for all in-flight etcd requests and responses. Large responses may fill three
- * quarters, and large requests and watches seven eighths. So lists block no write, and nothing
- * large blocks a lease renewal. Calls of up to a sixteenth may exceed each limit by that much, so
- * slow readers of long lists block no read of one value.
+ * quarters, smaller ones a further sixteenth, and requests and watches all but a sixteenth. So
+ * lists block neither a write nor the read of one value, and nothing large blocks a lease renewal.
  *
  * <p>While calls wait for memory or are refused, those whose clients have stopped reading are
  * aborted.
@@ -122,7 +121,7 @@ final class CallMemoryBudget {
     }
 
     boolean tryReserveRequest(long bytes) {
-      boolean fits = tryReserve(bytes, maxBytes - maxBytes / 8);
+      boolean fits = tryReserve(bytes, maxBytes - maxBytes / 16);
       hasRefused |= !fits;
       return fits;
     }
@@ -182,7 +181,7 @@ final class CallMemoryBudget {
       long ofOthers = usedBytes - heldBytes();
       long asSmall = Math.min(SMALL_CALL_BYTES, maxBytes - ofOthers);
       long asLarge = Math.min(maxBytesPerCall(), limit - ofOthers);
-      long asMedium = Math.min(maxBytes / 16, limit + maxBytes / 16 - ofOthers);
+      long asMedium = Math.min(maxBytes / 16, responseLimit + maxBytes / 16 - ofOthers);
       return Math.max(Math.max(heldBytes(), asSmall), Math.max(asMedium, asLarge));
     }
 

@@ -46,7 +46,7 @@ class CallMemoryBudgetTest {
     assertTrue(budget.new Account(() -> {}).tryReserveResponse(6 * MIB));
     assertTrue(budget.new Account(() -> {}).tryReserveResponse(MIB / 2));
     assertFalse(budget.new Account(() -> {}).tryReserveResponse(MIB / 4));
-    assertTrue(budget.new Account(() -> {}).tryReserveRequest(MIB / 2));
+    assertTrue(budget.new Account(() -> {}).tryReserveRequest(MIB));
   }
 
   @Test
