@@ -77,7 +77,9 @@ final class Moves {
     int surplus = Long.bitCount(holders) - survey.map.policy().copies();
     long free = survey.ready & ~holders;
     if (surplus > 0) {
-      shrink(partition, going);
+      // With listed voters, the surplus is the server that was removed, not one that is down.
+      long removed = survey.map.policy().voters().isEmpty() ? 0 : holders & ~survey.members;
+      shrink(partition, removed != 0 ? removed : going);
     } else if (going != 0 && free != 0) {
       for (long set = notBusy(going, survey.giving); set != 0; set = rest(set)) {
         int from = first(set);

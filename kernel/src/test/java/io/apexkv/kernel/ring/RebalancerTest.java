@@ -171,6 +171,23 @@ class RebalancerTest {
   }
 
   @Test
+  void aRemovedServerLosesItsReplicaBeforeADeadLearner() {
+    MapModel three = new MapModel(3, 1);
+    three.map = three.map.withLevel(ClusterLevel.FOUR);
+    assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 3)));
+    three.join();
+    three.rest();
+    three.seems(4, Liveness.DEAD);
+    assertTrue(three.ask(fiveCopiesWithVoters(1, 2)));
+    assertTrue(three.ask(new MapChange.Leave(3)));
+    assertTrue(
+        three.ask(new MapChange.SetPolicy(new ClusterMap.Policy(3, 1000, 0, 0, List.of(1, 2)))));
+    three.rest();
+    assertTrue(three.map.isGone(3));
+    assertEquals(1, three.replicas(4));
+  }
+
+  @Test
   void aListWithTooFewOfAGroupsServersIsIgnored() {
     MapModel three = new MapModel(3, 1);
     three.map = three.map.withLevel(ClusterLevel.FOUR);

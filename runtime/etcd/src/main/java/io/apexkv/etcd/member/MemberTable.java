@@ -25,8 +25,8 @@ import java.util.Set;
  *
  * <p>The quorum is always etcd's. When a cluster grows to an even size, the policy's minimum of
  * voters gives the last member a vote. When it shrinks to an even size, the removed member stops,
- * and keeps its place until it has a successor. From the first learner on, the policy lists the
- * voters, and no place stays vacant.
+ * and keeps its place until it has a successor. From level 4 on, the first learner or other removal
+ * makes the policy list the voters. No place stays vacant after that.
  *
  * @param live the servers that the reporting node is connected to, and that node
  * @param rows includes removed members whose servers are still in the map
@@ -198,11 +198,12 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
     return needsVoterList() || !map.policy().voters().isEmpty();
   }
 
-  /** Whether a learner could get a vote by joining now. */
+  /** Whether the map must still learn who votes, because a learner comes or a member leaves. */
   boolean needsVoterList() {
     return map.allows(FeatureGate.LEARNERS)
         && map.policy().voters().isEmpty()
-        && members().stream().anyMatch(row -> row.state() == State.LEARNER);
+        && rows.stream()
+            .anyMatch(row -> row.state() == State.LEARNER || row.state() == State.LEAVING);
   }
 
   /** The servers of the members that vote, or that will once they have caught up. */
