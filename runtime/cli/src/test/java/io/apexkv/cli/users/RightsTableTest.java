@@ -63,6 +63,7 @@ class RightsTableTest {
   private static HttpFront http;
   private static NodeSettings settings;
   private static String address;
+  private static String shopperToken;
 
   record Row(String protocol, Need need, String command) {}
 
@@ -102,6 +103,8 @@ class RightsTableTest {
             "admin",
             "admin")
         .forEach((user, role) -> TOKENS.put(user, run("user add " + user + " --role " + role)));
+    run("role grant own-carts write own: --keyspace carts");
+    shopperToken = run("user add shopper --role own-carts");
     TOKENS.put("nobody", run("user add nobody"));
     apex("user", "revoke", "default", "admin", "--servers", address)
         .ended(2)
@@ -339,6 +342,17 @@ class RightsTableTest {
         String answer = as(user).by(asked[0], asked[1]);
         assertEquals(!user.equals("other"), REFUSAL.matcher(answer).find(), answer);
       }
+    }
+  }
+
+  @Test
+  void aDeletionWithOneForeignKeyDeletesNothingInAQuorumKeyspace() throws IOException {
+    try (var socket = new RedisSocket(settings.port())) {
+      socket.call("AUTH shopper " + shopperToken);
+      assertEquals("+OK", socket.call("SELECT carts"));
+      assertEquals("+OK", socket.call("SET own:a 1"));
+      assertTrue(socket.call("DEL foreign own:a").startsWith("-NOPERM"));
+      assertEquals(":1", socket.call("EXISTS own:a"));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.Permissions;
@@ -46,10 +47,14 @@ final class RedisAuthorizer {
     if (permissions == null) {
       throw RedisError.failed("RECOVERING: " + LoginFailure.TOO_EARLY.message());
     }
-    String denial =
-        conversation.isInQuorumKeyspace() && command.lastKey() != 0
-            ? null
-            : denial(command, words, permissions);
+    String selected = conversation.keyspace;
+    String denial;
+    if (selected != null && command.lastKey() != 0) {
+      Keyspace quorum = authContext.known().keyspaces().named(selected); // else the kernel refuses
+      denial = quorum == null ? null : keyDenial(command, words, permissions, quorum.id());
+    } else {
+      denial = denial(command, words, permissions);
+    }
     if (denial != null) {
       throw RedisError.ofKernel(denial);
     }
@@ -72,12 +77,12 @@ final class RedisAuthorizer {
           permissions.hasPrefix(Permission.WRITE, Grant.DEFAULT_KEYSPACE, ALL_KEYS, 0, 0)
               ? null
               : Permissions.denial(Permission.WRITE, "all keys");
-      default -> keyDenial(command, words, permissions);
+      default -> keyDenial(command, words, permissions, Grant.DEFAULT_KEYSPACE);
     };
   }
 
   private static @Nullable String keyDenial(
-      RedisCommand command, RedisWords words, Permissions permissions) {
+      RedisCommand command, RedisWords words, Permissions permissions, int keyspace) {
     for (int word = 1; word <= command.lastKey(words); word++) {
       boolean isSource = command == RedisCommand.COPY && word == 1;
       Permission permission =
@@ -86,11 +91,7 @@ final class RedisAuthorizer {
               : Permission.READ;
       if (command.isKey(word)
           && !permissions.hasKey(
-              permission,
-              Grant.DEFAULT_KEYSPACE,
-              words.buffer(),
-              words.offset(word),
-              words.length(word))) {
+              permission, keyspace, words.buffer(), words.offset(word), words.length(word))) {
         return Permissions.denial(permission, "this key");
       }
     }
