@@ -117,8 +117,9 @@ public final class RefoundCommand extends RecoveryCommand {
     List<Testimony> stuck = all.stream().filter(said -> isStuck(said, map)).toList();
     if (stuck.isEmpty()) {
       refuseWhileLoading(all);
-      if (acceptsLoss) {
-        new UserClient(census.addresses()).replaceLostTable(); // after an interruption
+      UserClient users = new UserClient(census.addresses());
+      if (acceptsLoss && users.seesLostTable()) {
+        users.replaceLostTable(); // after an interruption
       }
       say(
           facts(stuck, map),

@@ -186,10 +186,20 @@ public final class UserClient {
    * key. This stores the table that it reports instead, so that all other nodes follow.
    */
   public void replaceLostTable() {
-    UserReport report = newest();
-    if (!report.isKept() && !report.table().isDefaultAdmin()) {
+    if (isLost(newest())) {
       var _ = change(UnaryOperator.identity());
     }
+  }
+
+  /** Whether a node reports such a table now. False if the caller may not read the users. */
+  public boolean seesLostTable() {
+    return AdminClient.fanOut(cluster.addresses(), this::ask).stream()
+        .flatMap(response -> Stream.ofNullable(response.report()))
+        .anyMatch(UserClient::isLost);
+  }
+
+  private static boolean isLost(UserReport report) {
+    return !report.isKept() && !report.table().isDefaultAdmin();
   }
 
   /** False if the server does not answer. */
