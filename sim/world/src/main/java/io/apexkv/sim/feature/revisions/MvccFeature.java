@@ -158,7 +158,9 @@ public final class MvccFeature implements Feature, WorldObserver {
         () ->
             !context.oracles().mayHaveLostWrites() && isPending.getAsBoolean()
                 ? new Violation(check.label, what + ", though the core is healed")
-                : null);
+                : null,
+        // Each watch reads a large revision twice, and tiny pages make that slow.
+        () -> check == MvccCheck.PROGRESS ? -hub.parts() : 0);
   }
 
   private boolean hasShortLease(MvccChecker checker) {

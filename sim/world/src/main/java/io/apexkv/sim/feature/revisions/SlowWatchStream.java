@@ -31,6 +31,9 @@ final class SlowWatchStream implements HubStream.Listener {
   /** The revision that the pending progress request must reach; 0 if there is none. */
   private long awaitedRevision;
 
+  /** The pages of large revisions so far, in both passes. */
+  long parts;
+
   private boolean isFull;
   private boolean isDraining;
   private boolean hasEnded;
@@ -193,10 +196,13 @@ final class SlowWatchStream implements HubStream.Listener {
       List<KeyChange> changes = new ArrayList<>();
       return new HubWatch.LargeRevision() {
         @Override
-        public void measure(List<KeyChange> part) {}
+        public void measure(List<KeyChange> part) {
+          parts++;
+        }
 
         @Override
         public void send(List<KeyChange> part) {
+          parts++;
           changes.addAll(part);
           fill();
         }

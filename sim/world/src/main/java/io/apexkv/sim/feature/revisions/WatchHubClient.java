@@ -38,6 +38,11 @@ final class WatchHubClient extends MvccSimClient {
     return streams.stream().anyMatch(SlowWatchStream::awaitsProgress);
   }
 
+  /** The pages of large revisions that the present streams have received. */
+  long parts() {
+    return streams.stream().mapToLong(stream -> stream.parts).sum();
+  }
+
   void close() {
     super.stop();
     streams.forEach(SlowWatchStream::close);
