@@ -241,7 +241,7 @@ class SimulationTest {
             });
   }
 
-  private record Defensive(ByteBuffer content) {
+  record Defensive(ByteBuffer content) {
     @Override
     public ByteBuffer content() {
       return content.asReadOnlyBuffer();
