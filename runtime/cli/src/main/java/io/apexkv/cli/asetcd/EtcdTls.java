@@ -53,7 +53,8 @@ record EtcdTls(
       return ofPeers(versions, clients, TlsMode.PREFER);
     } catch (UserMistake unusable) {
       ignoreFiles(
-          "the peer URLs have no TLS, and " + String.valueOf(unusable.getMessage()).replaceFirst("\\.$", ""));
+          "the peer URLs have no TLS, and "
+              + String.valueOf(unusable.getMessage()).replaceFirst("\\.$", ""));
       return ServerTls.NONE;
     }
   }
