@@ -138,9 +138,7 @@ public final class SuperblockNotes {
   /** Saves whether the default user is no admin, so that no lost entry can open this node. */
   public void restrictsDefault(boolean isRestricted) {
     if (isRestricted != isDefaultRestricted()) {
-      Superblock now = store.current();
-      int flag = Superblock.DEFAULT_RESTRICTED;
-      mapCommitVersion = store.write(isRestricted ? now.with(flag) : now.without(flag));
+      mapCommitVersion = writeFlag(Superblock.DEFAULT_RESTRICTED, isRestricted);
     }
   }
 
@@ -264,11 +262,15 @@ public final class SuperblockNotes {
   /** Saves that, or its end. Returns whether the disk says so already. */
   public boolean saveLostCopies(boolean areLost) {
     if (areLost != hasLostCopies()) {
-      Superblock now = store.current();
-      int flag = Superblock.LOST_COPIES;
-      copiesVersion = store.write(areLost ? now.with(flag) : now.without(flag));
+      copiesVersion = writeFlag(Superblock.LOST_COPIES, areLost);
     }
     return store.durableVersion() >= copiesVersion;
+  }
+
+  /** Returns the version of the superblock that has the change. */
+  private long writeFlag(int flag, boolean isSet) {
+    Superblock now = store.current();
+    return store.write(isSet ? now.with(flag) : now.without(flag));
   }
 
   /** Whether the log was cut after damage, and some group may still lack entries. */
