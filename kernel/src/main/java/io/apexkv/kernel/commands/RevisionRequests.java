@@ -155,9 +155,9 @@ public final class RevisionRequests implements CommandHandler {
   }
 
   private @Nullable String levelProblem(ByteBuffer frame, int payload) {
-    if (RevisionRequest.guardsLeases(frame, payload)
+    if (RevisionRequest.needsLevel4(frame, payload)
         && !maps.map().allows(FeatureGate.LEASE_GUARDS)) {
-      return "BUSY: lease guards need level 4; if this lasts, see 'apex server list'";
+      return "BUSY: lease guards and HOLD need level 4; if this lasts, see 'apex server list'";
     }
     return RevisionRequest.needsLevel3(frame, payload)
             && !maps.map().allows(FeatureGate.RANGE_TALLIES)

@@ -152,6 +152,13 @@ final class KeyspaceMetadata {
     }
   }
 
+  /** Restarts the grace period, if its end would stop reads at this revision. */
+  void hold(long needed, long nowMillis) {
+    if (gcAtMillis != Items.NEVER && needed < pendingGcRevision) {
+      gcAtMillis = Math.max(gcAtMillis, nowMillis + graceMillis);
+    }
+  }
+
   /** Ends the grace period of {@link #pendingGcRevision}. */
   void startGc(long nowMillis) {
     gcRevision = pendingGcRevision;

@@ -209,6 +209,7 @@ final class WriteExecutor {
   private boolean changeMetadata(RevisionClause clause) {
     switch (clause.kind()) {
       case RevisionClause.COMPACT -> metadata.compact(clause.number(), nowMillis);
+      case RevisionClause.HOLD -> metadata.hold(clause.number(), nowMillis);
       case RevisionClause.DROP -> metadata.state = KeyspaceMetadata.DROPPED;
       case RevisionClause.OPEN -> {
         metadata.state = KeyspaceMetadata.OPEN;

@@ -127,7 +127,7 @@ public final class LogEntry {
     }
     boolean isHistory =
         kind == EntryCodec.COMMAND && operation(entries, payload) == ClientCommand.HISTORY_WRITE;
-    if (isHistory && RevisionRequest.guardsLeases(entries, payload + OPERATION_PARTS)) {
+    if (isHistory && RevisionRequest.needsLevel4(entries, payload + OPERATION_PARTS)) {
       return ClusterLevel.FOUR;
     }
     if (DueKeys.hasHorizon(entries, at)

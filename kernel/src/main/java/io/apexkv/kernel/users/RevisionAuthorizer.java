@@ -33,7 +33,7 @@ public final class RevisionAuthorizer {
           ofKeys(permissions, Permission.READ, keyspace, request.clause());
       case RevisionClause.TRANSACT, RevisionClause.COMPARE ->
           ofSteps(permissions, keyspace, request.clause().body());
-      case RevisionClause.COMPACT ->
+      case RevisionClause.COMPACT, RevisionClause.HOLD ->
           hasAll(permissions, Permission.WRITE, keyspace)
               ? null
               : Permissions.denial(Permission.WRITE, "all keys of this keyspace");

@@ -73,6 +73,7 @@ public enum FeatureGate {
   URGENT_TRANSFERS(4, Source.MAP, "etcd's move-leader works right after an election."),
   CLOSED_PEER_PORT(4, Source.MAP, "etcd's authentication also closes the peer port of as-etcd."),
   LEASE_GUARDS(4, Source.MAP, "etcd's permissions on a lease's keys are checked atomically."),
+  HISTORY_HOLDS(4, Source.MAP, "A compaction does not end a slow etcd read or snapshot."),
   LEARNERS(4, Source.MAP, "A learner of as-etcd never votes before it is promoted.");
 
   /** Whose level opens a gate on a node. The superblock follows the map, so tools ask the map. */

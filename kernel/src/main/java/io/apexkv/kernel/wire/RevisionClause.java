@@ -35,6 +35,9 @@ public final class RevisionClause {
   public static final int RENEW = 0x17;
   public static final int REVOKE = 0x18;
 
+  /** Restarts the grace period, if its garbage collection would pass a revision. Needs level 4. */
+  public static final int HOLD = 0x19;
+
   // Steps of a transaction. An IF is followed by comparisons, steps, ELSE, steps and END.
   public static final int IF = 0x20;
   public static final int ELSE = 0x21;

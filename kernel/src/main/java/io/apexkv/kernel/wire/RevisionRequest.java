@@ -68,9 +68,10 @@ public final class RevisionRequest {
         || (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.HAS_TALLIES) != 0;
   }
 
-  /** Whether the well-formed payload at an offset has {@link RevisionClause#GUARDS_LEASES}. */
-  public static boolean guardsLeases(ByteBuffer buffer, int offset) {
-    return (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.GUARDS_LEASES) != 0;
+  /** Whether the well-formed payload at an offset is unknown below level 4. */
+  public static boolean needsLevel4(ByteBuffer buffer, int offset) {
+    return buffer.get(offset + CLAUSE_AT) == RevisionClause.HOLD
+        || (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.GUARDS_LEASES) != 0;
   }
 
   /**
@@ -115,7 +116,7 @@ public final class RevisionRequest {
     boolean isKnown =
         command == ClientCommand.HISTORY_READ
             ? clause.kind() >= RevisionClause.LIST && clause.kind() <= RevisionClause.COMPARE
-            : clause.kind() >= RevisionClause.CREATE && clause.kind() <= RevisionClause.REVOKE;
+            : clause.kind() >= RevisionClause.CREATE && clause.kind() <= RevisionClause.HOLD;
     maxMvccValueBytes = maxMvccValueBytes(maxValueBytes);
     String problem = problemOfFields(clause, isKnown);
     if (problem == null && clause.has(RevisionClause.GUARDS_LEASES)) {

@@ -331,7 +331,7 @@ final class HistoryKeyspaceTest {
     history.write(delete("k1", "k3"));
     String misses = range("a", "k0", 0, 0) + range("k1", "k3", 0, 0) + range("l", "\0", 0, 0);
     history.send(guarded(RevisionClause.REVOKE, lease, misses, ""));
-    assertBegins("BUSY: lease guards need level 4", history.client.text());
+    assertBegins("BUSY: lease guards and HOLD need level 4", history.client.text());
 
     cluster.raiseLevel(ClusterLevel.FOUR);
     restartWith(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 512));
@@ -376,6 +376,31 @@ final class HistoryKeyspaceTest {
     cluster.run(GRACE_MILLIS + 20);
     assertEquals(
         RevisionAnswer.COMPACTED, history.ask(range("a", "", 2, RevisionClause.BEGUN)).status());
+  }
+
+  @Test
+  void aHoldRestartsTheGraceOnlyForARevisionThatItWouldEnd() {
+    history.send(clause(RevisionClause.HOLD, 2, 0));
+    assertBegins("BUSY: lease guards and HOLD need level 4", history.client.text());
+    cluster.raiseLevel(ClusterLevel.FOUR);
+    history.connect(cluster.elect(1));
+    history.write(put("a", "old", 0));
+    history.ok(clause(RevisionClause.COMPACT, history.write(put("a", "new", 0)), 0));
+
+    assertEquals(RevisionAnswer.OK, readWhileHolding(2));
+    assertEquals(RevisionAnswer.COMPACTED, history.ask(range("a", "", 2, 0)).status());
+    assertEquals(RevisionAnswer.COMPACTED, readWhileHolding(3));
+    assertEquals(RevisionAnswer.COMPACTED, readWhileHolding(2));
+    cluster.assertEqualReplicas(1);
+  }
+
+  /** Holds a revision for two grace periods, and then continues a read at revision 2. */
+  private int readWhileHolding(long revision) {
+    for (int i = 0; i < 4; i++) {
+      history.ok(clause(RevisionClause.HOLD, revision, 0));
+      cluster.run(GRACE_MILLIS / 2);
+    }
+    return history.ask(range("a", "", 2, RevisionClause.BEGUN)).status();
   }
 
   @Test

@@ -1,9 +1,12 @@
 package io.apexkv.tools.etcdsim;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.InboundStream;
 import io.apexkv.etcd.service.OutboundStream;
+import io.apexkv.etcd.service.ReplyParts;
 import io.apexkv.kernel.base.Nullable;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -34,6 +37,7 @@ final class SimulatedCall<Q extends Message, R extends Message> implements Outbo
   @Nullable Status status;
 
   private final Simulation sim;
+  private final MethodDescriptor<Q, R> method;
   private final OrderedQueue toEndpoint;
   private final OrderedQueue toClient;
   private final Queue<Q> requests = new ArrayDeque<>();
@@ -52,6 +56,7 @@ final class SimulatedCall<Q extends Message, R extends Message> implements Outbo
       Q first) {
     this.sim = sim;
     this.endpoint = endpoint;
+    this.method = method;
     toEndpoint = new OrderedQueue(sim, MAX_LATENCY_NANOS);
     toClient = new OrderedQueue(sim, MAX_LATENCY_NANOS);
     if (endpoint.isKilled) {
@@ -166,7 +171,43 @@ final class SimulatedCall<Q extends Message, R extends Message> implements Outbo
   @Override
   public void send(R reply) {
     onSend.accept(reply);
-    int bytes = reply.getSerializedSize();
+    transmit(
+        reply.getSerializedSize(),
+        () -> {
+          sim.trace(Arrays.hashCode(reply.toByteArray()));
+          onReply.accept(reply);
+        });
+  }
+
+  /** Takes only replies without nested parts. */
+  @Override
+  public ReplyParts sendInParts(int totalBytes) {
+    ByteString.Output whole = ByteString.newOutput();
+    return new ReplyParts() {
+      @Override
+      public void add(Message part) {
+        byte[] bytes = part.toByteArray();
+        transmit(bytes.length, () -> whole.write(bytes, 0, bytes.length));
+      }
+
+      @Override
+      public void open(FieldDescriptor field, int bytes) {
+        throw new UnsupportedOperationException("no workload has a large Txn");
+      }
+
+      @Override
+      public void close() {
+        transmit(
+            0,
+            () -> {
+              sim.check(whole.size() == totalBytes, "whole-reply", whole.size());
+              onReply.accept(method.parseResponse(whole.toByteString().newInput()));
+            });
+      }
+    };
+  }
+
+  private void transmit(int bytes, Runnable onArrival) {
     unread++;
     unreadBytes += bytes;
     endpoint.unsentBytes += bytes;
@@ -177,8 +218,7 @@ final class SimulatedCall<Q extends Message, R extends Message> implements Outbo
         () -> {
           endpoint.execute(() -> drain(bytes));
           if (isOpen()) {
-            sim.trace(Arrays.hashCode(reply.toByteArray()));
-            onReply.accept(reply);
+            onArrival.run();
           }
         });
   }

@@ -161,6 +161,17 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
     ask(new ClauseBuilder(RevisionClause.COMPACT).number(revision), then, HistoryReply::revision);
   }
 
+  /**
+   * Lets reads in flight at this revision or later continue for one more grace period, unless
+   * theirs is over. It needs level 4. Yields the compact revision.
+   */
+  public void hold(long revision, HistoryCallback<Long> then) {
+    ask(
+        new ClauseBuilder(RevisionClause.HOLD).number(revision),
+        then,
+        HistoryReply::compactRevision);
+  }
+
   /** Creates a feed from a start revision, which may be in the future. Sends nothing yet. */
   public ChangeFeed changes(KeyInterval keys, long revision, boolean withPrevious) {
     return new ChangeFeed(this, keys, revision, withPrevious);

@@ -57,6 +57,9 @@ final class EtcdCall<R> {
   /** Starts the call's reads from the beginning; null if they can't be repeated. */
   private @Nullable Runnable restart;
 
+  /** No read of this call is below this revision. */
+  private final long oldestRevision;
+
   private long bytesBeforeReads;
   private int restarts;
 
@@ -81,6 +84,7 @@ final class EtcdCall<R> {
     this.served = served;
     this.caller = caller;
     this.replies = replies;
+    oldestRevision = served.holds().compactRevision();
     memory = served.memory.new Account(replies::abortIfStalled);
     unsent = served.sendBuffers.new Buffer(() -> run(this::resume), replies::abort);
   }
@@ -217,6 +221,21 @@ final class EtcdCall<R> {
     return new HistoryCalls(
         (request, then) -> whenDrained(() -> fetch(request, then, this::releaseAnswers)),
         served.keyspace());
+  }
+
+  /** Lets the call's reads outlast a compaction; see {@link HistoryHolds}. */
+  void holdHistory() {
+    holdHistory(oldestRevision);
+  }
+
+  void holdHistory(long revision) {
+    if (!hasEnded) {
+      served.holds().add(this, revision);
+    }
+  }
+
+  void releaseHistory() {
+    served.holds().remove(this);
   }
 
   /** Continues a streamed response once the client has read enough. Earlier reads are final. */

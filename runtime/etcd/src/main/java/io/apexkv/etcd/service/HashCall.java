@@ -41,6 +41,7 @@ final class HashCall<R> {
    */
   void begin(long revision) {
     call.authorizer().requireRoot();
+    call.holdHistory();
     call.keyspace()
         .status(
             call.then(

@@ -69,6 +69,7 @@ final class PagedReply {
    * @param answer builds and sends the reply, if it was buffered
    */
   void send(Message.Builder reply, Runnable answer) {
+    call.holdHistory();
     readFrom(
         0,
         () -> {

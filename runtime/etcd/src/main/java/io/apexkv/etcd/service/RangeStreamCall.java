@@ -38,6 +38,7 @@ final class RangeStreamCall {
                 && request.getSortTarget() == SortTarget.KEY),
         "custom sort orders");
     requireSupport(!EtcdRanges.filters(request), "revision filters");
+    call.holdHistory();
     call.keyspaceForStreaming().stream(
         request.getKeysOnly() ? query.keysOnly() : query,
         page -> send(request, page),

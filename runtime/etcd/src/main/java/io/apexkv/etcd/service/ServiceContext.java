@@ -17,6 +17,7 @@ import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -86,6 +87,7 @@ final class ServiceContext {
   private int keyspace;
   private WatchHub hub;
   private AutoCompactor compactor;
+  private HistoryHolds holds;
   private long silentTicks;
   private long pendingWrites;
   private long failedWrites;
@@ -125,6 +127,7 @@ final class ServiceContext {
     leaderStatus = link.leaderStatus();
     hub = newHub();
     compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
+    holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
     scheduler.schedule(TICK, this::tick);
   }
 
@@ -158,6 +161,10 @@ final class ServiceContext {
 
   WatchHub hub() {
     return hub;
+  }
+
+  HistoryHolds holds() {
+    return holds;
   }
 
   CallerAuthorizer authorizerOf(EtcdCaller caller) {
@@ -211,6 +218,7 @@ final class ServiceContext {
 
   void forget(EtcdCall<?> call) {
     longLivedCalls.remove(call);
+    holds.remove(call);
   }
 
   /** The completion runs later, on the services' thread. */
@@ -310,6 +318,7 @@ final class ServiceContext {
       keyspace = linked;
       hub = newHub();
       compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
+      holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
       authorizers.clear();
     }
     if (!leaderStatus.users().equals(before.users())) {
@@ -330,6 +339,9 @@ final class ServiceContext {
     hub.tick();
     writeThrottle.tick();
     compactor.tick();
+    if (FeatureGate.HISTORY_HOLDS.isOpenAt(leaderStatus.level())) {
+      holds.tick();
+    }
   }
 
   private void recheckCalls(boolean haveUsersChanged) {

@@ -95,6 +95,7 @@ final class SnapshotService {
     void run() {
       try {
         requireActive();
+        call.later(call::holdHistory);
         writeAndSend(Files.createTempFile("apex-snapshot-", ".part"));
         call.later(() -> call.end(Status.OK));
       } catch (IOException | RuntimeException failed) {
@@ -110,6 +111,7 @@ final class SnapshotService {
     private void writeAndSend(Path file) throws IOException {
       try (InputStream in = Files.newInputStream(file)) {
         long revision = writer.write(keyspace, this::users, file, this::requireActive);
+        call.later(call::releaseHistory);
         long bytes = Files.size(file);
         Files.delete(file); // so that a crash during a slow transfer leaves nothing behind
         for (long left = bytes; left > 0; left -= CHUNK_BYTES) {

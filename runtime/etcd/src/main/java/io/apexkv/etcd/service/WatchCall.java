@@ -144,6 +144,9 @@ final class WatchCall {
     /** It gets no more events, although the hub cancels it only in turn. */
     private boolean isForbidden;
 
+    /** Whether the stream holds history for a large revision of this watch. */
+    private boolean isStreaming;
+
     /** Whether a part of a revision has been sent, so that the stream can't continue without it. */
     private boolean isInsideRevision;
 
@@ -203,6 +206,8 @@ final class WatchCall {
 
     @Override
     public HubWatch.LargeRevision changedInParts(long revision) {
+      isStreaming = true;
+      call.holdHistory(revision - 1); // with the previous versions
       return new StreamedRevision(revision);
     }
 
@@ -215,6 +220,9 @@ final class WatchCall {
 
     @Override
     public void ended(HistoryFailure failure) {
+      if (isStreaming) {
+        call.releaseHistory();
+      }
       if (isInsideRevision) {
         call.abort(); // the client resumes, and then gets the failure
       }
@@ -280,6 +288,8 @@ final class WatchCall {
       /** A compaction or a lost permission has made the second pass shorter than the first. */
       @Override
       public void finish() {
+        isStreaming = false;
+        call.releaseHistory();
         if (isInsideRevision) {
           call.abort();
         }

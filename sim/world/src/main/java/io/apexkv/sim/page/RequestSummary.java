@@ -190,6 +190,7 @@ final class RequestSummary {
       case RevisionClause.OPEN -> "open at " + number;
       case RevisionClause.TRANSACT -> steps(clause.body());
       case RevisionClause.COMPACT -> "compact " + number;
+      case RevisionClause.HOLD -> "hold " + number;
       case RevisionClause.GRANT -> "grant lease " + number + " for " + clause.amount() + " ms";
       case RevisionClause.RENEW -> "renew lease " + number;
       case RevisionClause.REVOKE -> "revoke lease " + number;

@@ -8,6 +8,7 @@ import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.LeaseState;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.RevisionRow;
 import io.apexkv.sim.feature.RunContext;
@@ -153,11 +154,30 @@ final class KeyspaceAdminClient extends MvccSimClient {
         profile.compactNanos(),
         () -> {
           if (!checker.mayBeDropped()) {
+            holdSoon(checker, checker.maxCompactRevision());
             new CheckedCalls(
                     context, checker, calls(checker), () -> compactSoon(checker, keyspaceRecorder))
                 .compact(Math.min(keyspaceRecorder.complete(), generator.revision(checker)));
           }
         });
+  }
+
+  /** Extends the grace period of some compactions. */
+  private void holdSoon(MvccChecker checker, long revision) {
+    if (revision % 3 == 1 && world.newestMap().allows(FeatureGate.HISTORY_HOLDS)) {
+      think(profile.graceMillis() * MILLI / 2 + 1, () -> hold(checker, revision));
+    }
+  }
+
+  private void hold(MvccChecker checker, long revision) {
+    MvccChecker.Baseline baseline = checker.beginRequest();
+    long sentNanos = world.calendar().latestNanos();
+    calls(checker)
+        .hold(
+            revision,
+            HistoryCallback.of(
+                _ -> checker.held(revision, sentNanos, profile.graceMillis()),
+                failure -> checker.expect(failure, !checker.refused(baseline, failure))));
   }
 
   private void drop(MvccChecker checker) {

@@ -109,6 +109,20 @@ final class MvccChecker {
             < first.getValue() + LeaseChecker.minNanos(graceMillis);
   }
 
+  /**
+   * A HOLD that was sent at this time has succeeded, so the running grace periods count from then.
+   */
+  void held(long revision, long sentNanos, long graceMillis) {
+    long now = context.world().calendar().latestNanos();
+    compactingNanos
+        .tailMap(revision, false)
+        .replaceAll(
+            (_, since) ->
+                now < since + LeaseChecker.minNanos(graceMillis)
+                    ? Math.max(since, sentNanos)
+                    : since);
+  }
+
   void compacted(long compactRevision) {
     minCompactRevision = Math.max(minCompactRevision, compactRevision);
   }

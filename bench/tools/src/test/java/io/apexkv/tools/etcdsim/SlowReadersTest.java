@@ -1,0 +1,102 @@
+package io.apexkv.tools.etcdsim;
+
+import static io.apexkv.tools.etcdsim.Simulation.ROOT;
+import static io.apexkv.tools.etcdsim.Simulation.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.etcd.service.ProtocolExtensions;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Replies that are read page by page, while their revision is compacted. */
+class SlowReadersTest {
+
+  private static final int KEYS = 100;
+  private static final RangeRequest RANGE =
+      RangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("b")).build();
+  private static final DeleteRangeRequest DELETION =
+      DeleteRangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("b")).build();
+
+  private final Simulation sim = new Simulation(1, Duration.ofMillis(150), 2 << 20);
+  private final SimulatedEndpoint endpoint = sim.endpoints.getFirst();
+
+  SlowReadersTest() {
+    for (int i = 0; i < KEYS; i++) {
+      sim.ask(KVGrpc.getPutMethod(), Watchers.put("a" + i, "x".repeat(40_000)));
+    }
+  }
+
+  private void deleteAndCompact() {
+    sim.run(1_000);
+    sim.ask(KVGrpc.getDeleteRangeMethod(), DELETION);
+    sim.run(1_000);
+    long last = sim.ask(KVGrpc.getPutMethod(), Watchers.put("z", "")).getHeader().getRevision();
+    sim.ask(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(last).build());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 25, OK", "3, 25, OUT_OF_RANGE", "4, 620, OUT_OF_RANGE"})
+  void aRangeOutlastsACompactionForTenMinutes(int level, long seconds, Status.Code code) {
+    sim.level = level;
+    List<RangeResponse> replies = new ArrayList<>();
+    var call = endpoint.call(KVGrpc.getRangeMethod(), ROOT, RANGE);
+    call.onReply = replies::add;
+    call.stall(seconds * 1_000);
+    deleteAndCompact();
+    sim.run(seconds * 1_000);
+
+    assertEquals(code, call.endStatus().getCode());
+    assertEquals(
+        code == Status.Code.OK ? List.of(KEYS) : List.of(),
+        replies.stream().map(RangeResponse::getKvsCount).toList());
+  }
+
+  @Test
+  void aRangeStreamAndADeletionOutlastIt() {
+    var stream = endpoint.call(ProtocolExtensions.RANGE_STREAM, ROOT, RANGE);
+    stream.stall(25_000);
+    sim.run(1_000);
+    List<Integer> previous = new ArrayList<>();
+    var deletion =
+        sim.endpoints
+            .getLast()
+            .call(
+                KVGrpc.getDeleteRangeMethod(), ROOT, DELETION.toBuilder().setPrevKv(true).build());
+    deletion.onReply = reply -> previous.add(reply.getPrevKvsCount());
+    deletion.stall(45_000);
+    deleteAndCompact();
+    sim.run(45_000);
+
+    assertEquals(Status.OK, stream.status);
+    assertEquals(List.of(KEYS), previous);
+  }
+
+  @Test
+  void aWatchGetsALargeRevisionWithItsPreviousValues() {
+    WatchRequest.Builder request = Watchers.create("a", 0).toBuilder();
+    request.getCreateRequestBuilder().setPrevKv(true);
+    var watch = endpoint.call(WatchGrpc.getWatchMethod(), ROOT, request.build());
+    List<Boolean> havePrevious = new ArrayList<>();
+    watch.onReply =
+        reply -> reply.getEventsList().forEach(event -> havePrevious.add(event.hasPrevKv()));
+    watch.stall(25_000);
+    deleteAndCompact();
+    sim.run(25_000);
+
+    assertTrue(watch.isOpen());
+    assertEquals(KEYS, havePrevious.stream().filter(has -> has).count());
+  }
+}
