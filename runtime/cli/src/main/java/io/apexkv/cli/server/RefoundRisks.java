@@ -16,10 +16,11 @@ final class RefoundRisks {
     List<String> sentences = new ArrayList<>();
     if (refoundsMap) {
       sentences.add(
-          "Users, permissions and keyspaces may roll back, so a removed user may return. Keep"
-              + " clients away until you have checked 'apex user list' and 'apex keyspace list'."
-              + " If the survivors' own users are lost, anonymous clients lose all permissions, and"
-              + " you need the cluster key for 'apex user add NAME --role admin'.");
+          "Users, permissions and keyspaces may roll back: a removed user may return, and anonymous"
+              + " clients may regain access. Keep clients away until you have checked 'apex user"
+              + " list' and 'apex keyspace list'. If the survivors' own users are lost, anonymous"
+              + " clients lose all permissions, and you need the cluster key for 'apex user add"
+              + " NAME --role admin'.");
     }
     for (Keyspace keyspace : keyspaces) {
       long atRisk = 0;
