@@ -63,11 +63,13 @@ class OwnSimulationGuideTest {
         assertThrows(Counterexample.class, () -> CounterTest.simulation(Counter::new).run(1, 100));
     assertShown("```\n" + String.valueOf(found.getMessage()).replace('\\', '/') + "\n```");
     assertShown(found.plan().indent(4));
-    assertShown("node 2 starts with value 36 in ballot 742; it died with value 53 in ballot 1102");
+    assertShown(
+        "node 2 starts with value 191 in ballot 3901; it died with value 227 in ballot 4643");
     assertTrue(
         read(found.page())
             .contains(
-                "node 2 starts with value 36 in ballot 742; it died with value 53 in ballot 1102"));
+                "node 2 starts with value 191 in ballot 3901; it died with value 227 in ballot"
+                    + " 4643"));
 
     assertThrows(
         Counterexample.class, () -> CounterTest.simulation(Counter::new).replay(found.plan()));

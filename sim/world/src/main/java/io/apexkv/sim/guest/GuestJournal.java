@@ -22,6 +22,7 @@ final class GuestJournal {
 
   private final ByteStrings.Interned keys = new ByteStrings.Interned();
   private final ByteStrings.Interned values = new ByteStrings.Interned();
+  private final ValueText texts = new ValueText();
   private final HistoryBuilder builder = new HistoryBuilder(keys, values);
   private Journal.@Nullable Listener listener;
   private long begun;
@@ -111,7 +112,7 @@ final class GuestJournal {
   }
 
   private long value(@Nullable Object value) {
-    return value == null ? History.ABSENT : values.id(ByteString.of(ValueText.of(value)));
+    return value == null ? History.ABSENT : values.id(ByteString.of(texts.of(value)));
   }
 
   /** One operation. A client sees only the interface of its kind. */

@@ -62,7 +62,7 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
     this.id = id;
     this.host = host;
     this.prng = new Prng(seed);
-    this.file = new GuestFile(host, run.simulation.fileBytes, run::step);
+    this.file = new GuestFile(host, new Prng(~seed), run.simulation.fileBytes, run::step);
     this.view = new GuestView(id, false, 0);
     this.outboxes = new GuestOutbox[run.simulation.nodes + 1];
     for (int peer = 1; peer < outboxes.length; peer++) {

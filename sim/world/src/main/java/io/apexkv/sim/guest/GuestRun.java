@@ -41,6 +41,8 @@ final class GuestRun<M, G extends Guest<M>> {
 
   static final String PROGRESS = "progress";
 
+  private record Ending<G>(String name, Predicate<List<G>> holds) {}
+
   final Simulation<M, G> simulation;
   final Letters<M> letters;
   final World world;
@@ -51,6 +53,10 @@ final class GuestRun<M, G extends Guest<M>> {
   private final TreeMap<String, Predicate<List<G>>> invariants = new TreeMap<>();
   private @Nullable GuestLog log;
   private @Nullable Throwable thrown;
+
+  /** The check of {@link Simulation#eventually} that the run waits for, until it has held. */
+  private @Nullable Ending<G> ending;
+
   private long leaders;
   private long steps;
   private boolean isIdle;
@@ -180,9 +186,19 @@ final class GuestRun<M, G extends Guest<M>> {
   }
 
   private void awaitEnding(String name, Predicate<List<G>> holds) {
-    if (!await(() -> running().size() == world.size() && holds.test(running()))) {
+    ending = new Ending<>(name, holds);
+    if (!await(this::hasEndingHeld)) {
       throw new Violation(name, "it does not hold in the end" + states());
     }
+  }
+
+  /** Asked after each call too, because a guest's timers may be in step with the beats. */
+  private boolean hasEndingHeld() {
+    Ending<G> awaited = ending;
+    if (awaited != null && running().size() == world.size()) {
+      guarded(awaited.name, () -> ending = awaited.holds.test(running()) ? null : awaited);
+    }
+    return ending == null;
   }
 
   /** Lets time pass until something holds; false if it does not in time. */
@@ -205,6 +221,7 @@ final class GuestRun<M, G extends Guest<M>> {
             throw new Violation(name, "it does not hold after a step of node " + id + states());
           }
         });
+    var _ = hasEndingHeld();
   }
 
   /** The guests that run now, in the order of their ids. */

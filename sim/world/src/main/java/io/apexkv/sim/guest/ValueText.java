@@ -4,7 +4,9 @@ import io.apexkv.kernel.base.Nullable;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,26 +16,38 @@ import java.util.stream.Stream;
 
 /**
  * The text by which a history compares and shows a value: its {@code toString}, with the contents
- * of arrays and buffers, and with sets and maps in sorted order.
+ * of arrays and buffers, and with sets and maps in sorted order. Each run has its own instance.
  */
 final class ValueText {
 
-  private ValueText() {}
+  /** For each class and text of a record, the components of the first record that had them. */
+  private final Map<List<Object>, String> firstComponents = new HashMap<>();
 
-  static String of(@Nullable Object value) {
+  String of(@Nullable Object value) {
     return switch (value) {
       case null -> "null";
       case byte[] bytes -> "0x" + HexFormat.of().formatHex(bytes);
       case ByteBuffer buffer -> of(bytesOf(buffer));
       case Optional<?> optional when optional.isPresent() -> "Optional[" + of(optional.get()) + "]";
-      case Map<?, ?> map -> join("{", map.entrySet().stream().map(ValueText::of).sorted(), "}");
+      case Map<?, ?> map -> join("{", map.entrySet().stream().map(this::of).sorted(), "}");
       case Map.Entry<?, ?> entry -> of(entry.getKey()) + "=" + of(entry.getValue());
-      case Set<?> set -> join("[", set.stream().map(ValueText::of).sorted(), "]");
-      case Collection<?> parts -> join("[", parts.stream().map(ValueText::of), "]");
-      case Record record when !isPlain(record) ->
-          record.getClass().getSimpleName() + of(ContentHash.componentsOf(record));
+      case Set<?> set -> join("[", set.stream().map(this::of).sorted(), "]");
+      case Collection<?> parts -> join("[", parts.stream().map(this::of), "]");
+      case Record record -> ofRecord(record);
       default -> value.getClass().isArray() ? ofArray(value) : value.toString();
     };
+  }
+
+  /** A record's own text stands for it, unless it hides a difference from an earlier record. */
+  private String ofRecord(Record record) {
+    String components = of(ContentHash.componentsOf(record));
+    if (!isPlain(record)) {
+      return record.getClass().getSimpleName() + components;
+    }
+    String text = record.toString();
+    String content = ContentHash.withoutIdentities(components);
+    String first = firstComponents.computeIfAbsent(List.of(record.getClass(), text), _ -> content);
+    return first.equals(content) ? text : text + " " + content;
   }
 
   /** Whether a value has no array, buffer, set or map, so that its own text shows it. */
@@ -49,7 +63,7 @@ final class ValueText {
     };
   }
 
-  private static String ofArray(Object array) {
+  private String ofArray(Object array) {
     return join(
         "[",
         IntStream.range(0, Array.getLength(array)).mapToObj(i -> of(Array.get(array, i))),

@@ -434,6 +434,101 @@ class SimulationTest {
     }
   }
 
+  private record Titled(String title, long version) {
+    @Override
+    public String toString() {
+      return title;
+    }
+  }
+
+  @Test
+  void aRecordsOwnTextHidesNoComponent() {
+    writesAndReads(new Titled("a", 1), new Titled("a", 1)).replay(CALM);
+    writesAndReads(new Titled("a", 1), "a").replay(CALM);
+    var wrong = writesAndReads(List.of(new Titled("a", 1)), List.of(new Titled("a", 2)));
+    assertSays("a [a, 2]", fails("linearizable", () -> wrong.replay(CALM)));
+  }
+
+  @Test
+  void anEndingIsSeenBetweenTwoBeats() {
+    toys(toy ->
+            toy.every(
+                1_000,
+                () -> {
+                  toy.leads = true;
+                  toy.node.after(Duration.ofMillis(1), () -> toy.leads = false);
+                }))
+        .nodes(1)
+        .eventually("leads", all -> all.getFirst().leads)
+        .replay("nodes 1\n" + CALM);
+  }
+
+  private static long numberAt(Toy toy, int offset) {
+    return ByteBuffer.wrap(toy.node.file().read(offset, Long.BYTES)).getLong();
+  }
+
+  private static void increment(Toy toy, int offset) {
+    long next = numberAt(toy, offset) + 1;
+    toy.node.file().write(offset, ByteBuffer.allocate(Long.BYTES).putLong(next).array());
+  }
+
+  /** Appends a record at offset 0, and then its commit mark, again and again. */
+  private static void log(Toy toy, int markAt, String when) {
+    Runnable mark =
+        () -> {
+          increment(toy, markAt);
+          toy.node.file().sync(() -> log(toy, markAt, when));
+        };
+    increment(toy, 0);
+    toy.node.file().sync(when.equals("after the sync") ? mark : () -> {});
+    switch (when) {
+      case "at once" -> mark.run();
+      case "in the next call" -> toy.node.after(Duration.ZERO, mark);
+      default -> {}
+    }
+  }
+
+  private Simulation<Object, Toy> logs(int markAt, String when) {
+    return toys(toy -> {
+          if (numberAt(toy, markAt) > numberAt(toy, 0)) {
+            throw new IllegalStateException("a mark without its record");
+          }
+          toy.node.file().sync(() -> log(toy, markAt, when));
+        })
+        .nodes(1)
+        .shrinkRuns(1);
+  }
+
+  @Test
+  void aSyncIsNoBarrier() {
+    logs(512, "after the sync").run(1, 30);
+    fails("IllegalStateException", () -> logs(8192, "at once").run(1, 300));
+    fails("IllegalStateException", () -> logs(512, "in the next call").run(1, 300));
+  }
+
+  @Test
+  void aSyncDoesNotCoverTheWritesOfTheNext() {
+    long[] acknowledged = {0};
+    Consumer<Toy> acknowledgesEarly =
+        toy -> {
+          if (numberAt(toy, 8192) < acknowledged[0]) {
+            throw new IllegalStateException("an acknowledged write is lost");
+          }
+          toy.every(
+              5,
+              () -> {
+                long next = numberAt(toy, 8192) + 1;
+                toy.node.file().sync(() -> acknowledged[0] = next);
+                increment(toy, 8192);
+                toy.node.file().sync(() -> {});
+              });
+        };
+    var simulation = toys(acknowledgesEarly).nodes(1).shrinkRuns(1);
+    // A client starts once in each run, before any write.
+    fails(
+        "IllegalStateException", () -> simulation.clients(1, _ -> acknowledged[0] = 0).run(1, 300));
+  }
+
   @Test
   void aSyncDoesNotCoverALaterWrite() {
     Set<Byte> found = new TreeSet<>();
