@@ -23,9 +23,13 @@ final class RecordingFile implements Recorder.Output, Closeable {
   private static final Logger LOG = NodeLogger.of(RecordingFile.class);
   private static final int BUFFER_BYTES = 1 << 20;
 
+  /** A killed node loses at most the inputs of this time, since its timers keep adding some. */
+  private static final long WRITE_INTERVAL_NANOS = 100_000_000;
+
   private final Path path;
   private final FileChannel channel;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private long writtenNanos = System.nanoTime() - WRITE_INTERVAL_NANOS;
 
   private RecordingFile(Path path, FileChannel channel) {
     this.path = path;
@@ -83,7 +87,7 @@ final class RecordingFile implements Recorder.Output, Closeable {
       buffer.put(at, source, from, count).position(at + count);
       from += count;
       left -= count;
-      if (!buffer.hasRemaining()) {
+      if (!buffer.hasRemaining() || System.nanoTime() - writtenNanos >= WRITE_INTERVAL_NANOS) {
         write();
       }
     }
@@ -105,6 +109,7 @@ final class RecordingFile implements Recorder.Output, Closeable {
         channel.write(buffer);
       }
       buffer.clear();
+      writtenNanos = System.nanoTime();
     } catch (IOException failed) {
       throw new UncheckedIOException("writing the recording " + path + " failed", failed);
     }

@@ -150,7 +150,9 @@ public final class ReplayCommand implements Callable<Integer> {
         out.printf(
             Locale.ROOT,
             "end       %s%n",
-            result.orderly() ? "orderly" : "cut off, as if the node was killed");
+            result.orderly()
+                ? "orderly, at a stop or at --record-budget"
+                : "cut off, as if the node was killed");
       }
       if (!result.halted().isEmpty()) {
         out.printf(Locale.ROOT, "halted    %s%n", result.halted());
