@@ -113,6 +113,17 @@ class StoryTest {
     }
   }
 
+  @Test
+  void aBackgroundFaultIsNotToldBeforeItBegins() {
+    RunRecorder recorder = new RunRecorder();
+    Fault fault = new Fault(FaultKind.DROP, 300 * MILLI, 900 * MILLI, 1, 0, 0, 0);
+    recorder.faults.add(new RunRecorder.Struck(300 * MILLI, fault, 1));
+    Focus focus = new Focus(1, Focus.NO_OPERATION, 400 * MILLI, null);
+    assertTrue(
+        Story.of(failed(), recorder, new HistoryBuilder().build(), focus)
+            .contains(new Story.Sentence(300 * MILLI, "fault", 0, -1, "in the background: drop")));
+  }
+
   private static RunResult failed() {
     RunResult.Failure failure = new RunResult.Failure("linearizable", "no order", 9, 20 * MILLI);
     return new RunResult(

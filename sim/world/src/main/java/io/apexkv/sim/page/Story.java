@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -120,12 +121,13 @@ final class Story {
   /** Which faults were on when the story begins. */
   private List<Sentence> earlierFaults() {
     List<Sentence> told = new ArrayList<>();
-    TreeSet<String> background = new TreeSet<>();
+    TreeMap<String, Long> backgroundSince = new TreeMap<>();
     for (Struck struck : recorder.faults) {
       boolean lasts = struck.atNanos() < fromNanos && struck.endNanos(plan) > fromNanos;
       boolean touches = lasts || isInside(struck.atNanos());
       if (touches && Phrases.isBackground(struck.fault().kind())) {
-        background.add(struck.fault().kind().label());
+        backgroundSince.merge(
+            struck.fault().kind().label(), Math.max(fromNanos, struck.atNanos()), Math::min);
       } else if (lasts && heals(struck)) {
         String words = Phrases.fault(struck, plan);
         told.add(new Sentence(struck.atNanos(), "fault", 0, -1, words + STILL_ON));
@@ -135,10 +137,14 @@ final class Story {
       String words = Phrases.outsiders(plan) + STILL_ON;
       told.add(new Sentence(plan.safetyNanos(), "fault", 0, -1, words));
     }
-    if (!background.isEmpty()) {
-      String words = "in the background: " + String.join(", ", background);
-      told.add(new Sentence(fromNanos, "fault", 0, -1, words));
-    }
+    TreeMap<Long, List<String>> background = new TreeMap<>();
+    backgroundSince.forEach(
+        (label, since) -> background.computeIfAbsent(since, _ -> new ArrayList<>()).add(label));
+    background.forEach(
+        (since, labels) ->
+            told.add(
+                new Sentence(
+                    since, "fault", 0, -1, "in the background: " + String.join(", ", labels))));
     return told;
   }
 

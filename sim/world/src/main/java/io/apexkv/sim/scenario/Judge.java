@@ -37,7 +37,10 @@ final class Judge {
       case Condition.NobodyLeads none ->
           stage.leader() == 0 ? "" : "node " + stage.leader() + " leads";
       case Condition.IsRole is ->
-          each(is.who(), id -> stage.role(id).equals(is.role()), id -> "is " + stage.role(id));
+          each(
+              is.who(),
+              id -> stage.replica(id) != null && stage.role(id).equals(is.role()),
+              id -> stage.replica(id) == null ? "is not up" : "is " + stage.role(id));
       case Condition.Term term ->
           replicas(
               term.who(),

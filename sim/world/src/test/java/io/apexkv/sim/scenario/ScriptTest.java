@@ -64,6 +64,7 @@ class ScriptTest {
   void whatIsToldOfNodesThatAreNotUpIsNotMet() {
     assertEquals("expectation: node 3 is not up", Told.failure("start 1,2", "expect up 3"));
     assertEquals("expectation: node 3 is not up", Told.failure("expect term 3 = 0"));
+    assertEquals("expectation: node 3 is not up", Told.failure("expect role 3 follower"));
     assertEquals("expectation: no node is up", Told.failure("expect converged"));
     assertEquals(
         "expectation: node 1 is recovering", Told.failure("start all", "expect converged"));
