@@ -15,4 +15,12 @@ public record UserReport(long version, boolean isKept, UserTable table) {
   public boolean isMissing() {
     return version == 0 && !isKept;
   }
+
+  /**
+   * Whether the table may stand in for a lost one, and must be stored again. A table that is only
+   * not synced yet looks the same; storing that again does no harm.
+   */
+  public boolean mayBeSubstitute() {
+    return !isKept && !table.isDefaultAdmin();
+  }
 }

@@ -186,7 +186,7 @@ public final class UserClient {
    * key. This stores the table that it reports instead, so that all other nodes follow.
    */
   public void replaceLostTable() {
-    if (isLost(newest())) {
+    if (newest().mayBeSubstitute()) {
       var _ = change(UnaryOperator.identity());
     }
   }
@@ -195,11 +195,7 @@ public final class UserClient {
   public boolean seesLostTable() {
     return AdminClient.fanOut(cluster.addresses(), this::ask).stream()
         .flatMap(response -> Stream.ofNullable(response.report()))
-        .anyMatch(UserClient::isLost);
-  }
-
-  private static boolean isLost(UserReport report) {
-    return !report.isKept() && !report.table().isDefaultAdmin();
+        .anyMatch(UserReport::mayBeSubstitute);
   }
 
   /** False if the server does not answer. */
