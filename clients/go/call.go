@@ -150,6 +150,9 @@ func (c *cluster) try(ctx context.Context, k *call) (step, error) {
 	if k.group != nil && k.group.cluster != n.cluster { // the ids of its sessions belong to other clients there
 		return c.startOver(k, "SESSION_EXPIRED: "+n.address+" is of another cluster now")
 	}
+	if k.isRenewal {
+		n = c.bypass(ctx, k.node, n)
+	}
 	if ctx.Err() != nil || c.life.Err() != nil || k.isOutdated() {
 		return retryNow, nil // to send it now would only make its outcome unknown
 	}

@@ -24,6 +24,8 @@ type connection struct {
 	end     context.CancelFunc
 	filled  signal // there are unsent bytes
 
+	bypass *connection // see cluster.bypass; guarded by the cluster's mutex
+
 	mu        sync.Mutex
 	err       error // why its life has ended
 	unsent    fields
@@ -194,6 +196,13 @@ func (n *connection) forget(sequence uint32) {
 	} else {
 		delete(n.exchanges, sequence)
 	}
+}
+
+// isBusy says whether a request is in flight.
+func (n *connection) isBusy() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.awaited.Len() > 0
 }
 
 // await says whether the connection became ready.

@@ -55,6 +55,10 @@ class Call {
     return now() >= this.deadline || this.signal?.aborted === true;
   }
 
+  get isRenewal() {
+    return this.request.isRenewal === true;
+  }
+
   get mayBeApplied() {
     return this.request.isWrite === true && (this.isInDoubt || this.isInFlight);
   }

@@ -178,6 +178,10 @@ class Core {
     this.rollCall.greeted(link, description);
   }
 
+  admits(description) {
+    return this.rollCall.admits(description);
+  }
+
   /** A node of the right cluster has answered on a new connection. */
   welcome(description) {
     if (this.#describing?.isInFlight === false) this.end(this.#describing, null, description);

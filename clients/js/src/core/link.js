@@ -21,9 +21,13 @@ const FAREWELL_MILLIS = 1000; // how long a closed client waits for the node to 
  *
  *     patienceMillis       how long the answer may take
  *     isEnded              true if nobody waits for the answer any more
+ *     isRenewal            true if it must not wait behind other sendings
  *     frame(sequence)      its bytes; called when it leaves
  *     answered(answer)     may throw MalformedFrame, which closes the connection
  *     lost(why, wasSent)   no answer will come
+ *
+ * While other sendings are in flight, a renewal takes the link's *bypass*: a second link to the same address. It connects
+ * at its first use and closes with the main connection. If it can't be opened, the main connection takes its renewals.
  */
 class Link {
   /** Whether a node of the right cluster answers on the present connection. */
@@ -53,6 +57,10 @@ class Link {
   #owner;
   #lookup = lookupThatRemembers();
   #socket = null;
+  /** @type {Link | null} */
+  #bypass = null;
+  /** @type {Link | null} Set if this link is a bypass. */
+  #main = null;
   #waiting = new Set(); // until it is open
   #inFlight = new Map(); // by sequence, the oldest first: { sending, due }
   #sequence = 0;
@@ -60,7 +68,10 @@ class Link {
   #probedAt = -Infinity;
   #refusals = 0; // consecutive connections that the node closed with REFUSED
 
-  /** @param owner has `greeted(link, description)`; and `down(link)` and `gone(link)`, before and after `lost` */
+  /**
+   * @param owner has `greeted(link, description)`; `down(link)` and `gone(link)`, before and after `lost`; and
+   *     `admits(description)`, which checks the node behind a bypass
+   */
   constructor(address, settings, owner) {
     this.address = address;
     this.#settings = settings;
@@ -77,17 +88,33 @@ class Link {
   }
 
   send(sending) {
-    if (this.isOpen) {
-      this.#transmit(sending);
-    } else {
+    if (!this.isOpen) {
       this.#waiting.add(sending);
       this.connect();
+      return;
     }
+    const mustBypass = sending.isRenewal && this.#inFlight.size > 0 && this.#main === null;
+    if (mustBypass && (this.#bypass ??= this.#newBypass()).isUsable) this.#bypass.send(sending);
+    else this.#transmit(sending);
+  }
+
+  /** A bypass takes no part in roll calls, and its failure says nothing about the node. */
+  #newBypass() {
+    const bypass = new Link(this.address, this.#settings, {
+      greeted: (link, description) =>
+        this.#owner.admits(description) ? link.admit() : link.fail('it is not known to be of this cluster'),
+      down() {},
+      gone() {},
+    });
+    bypass.#main = this;
+    bypass.#lookup = this.#lookup;
+    return bypass;
   }
 
   /** Takes a sending back, unless it has left. */
   withdraw(sending) {
     this.#waiting.delete(sending);
+    this.#bypass?.withdraw(sending);
   }
 
   /** Sends a request whose answer nobody needs, if the link is open. */
@@ -113,16 +140,22 @@ class Link {
     if (this.#socket === null) return;
     const sent = [...this.#inFlight.values()].map(({ sending }) => sending).concat([...this.followers.values()]);
     const unsent = [...this.#waiting];
+    const mustRest = this.#main === null || !this.isOpen; // the retry of a renewal needs the bypass again
     this.#socket.destroy();
     this.#reset();
     this.failures++;
     this.#refusals = /^REFUSED:/.test(reason) ? this.#refusals + 1 : 0;
     this.lockout = this.hasAnswered && this.#refusals >= REFUSALS_OF_LOCKOUT ? reason : null;
     const pause = this.#refusals ? REFUSED_BACKOFF_FACTOR * backoffMillis(this.#refusals) : backoffMillis(this.failures);
-    this.restsUntil = now() + pause;
+    if (mustRest) this.restsUntil = now() + pause;
     this.#owner.down(this);
+    this.#bypass?.fail(reason);
+    this.#bypass = null;
     for (const sending of sent) sending.lost(`${this.address}: ${reason}`, true);
-    for (const sending of unsent) sending.lost(`${this.address}: ${reason}`, false);
+    for (const sending of unsent) {
+      if (this.#main?.isOpen) this.#main.#transmit(sending);
+      else sending.lost(`${this.address}: ${reason}`, false);
+    }
     this.#owner.gone(this);
   }
 
@@ -131,6 +164,7 @@ class Link {
     const socket = this.#socket;
     if (this.isOpen) socket.end().setTimeout(FAREWELL_MILLIS, () => socket.destroy());
     else socket?.destroy();
+    this.#bypass?.close();
     this.#reset();
   }
 
@@ -184,7 +218,7 @@ class Link {
     this.isOpen = this.hasAnswered = true;
     this.failures = this.#refusals = 0;
     this.lockout = null;
-    this.#waiting.forEach((sending) => this.#transmit(sending));
+    this.#waiting.forEach((sending) => this.send(sending));
     this.#waiting.clear();
   }
 

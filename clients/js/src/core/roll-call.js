@@ -87,6 +87,11 @@ class RollCall {
     return this.#known;
   }
 
+  /** Whether a node is known to be of the client's cluster. */
+  admits(description) {
+    return this.#known?.admits(new Identity(description)) === true;
+  }
+
   /** A node has described itself on an open connection. If its cluster was refounded, all of these are closed. */
   described(description) {
     const identity = new Identity(description);

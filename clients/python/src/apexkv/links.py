@@ -1,4 +1,9 @@
-"""The core's connections. Each begins with DESCRIBE, and carries requests only if the right cluster answers."""
+"""The core's connections. Each begins with DESCRIBE, and carries requests only if the right cluster answers.
+
+While other calls are in flight on a link, a renewal takes the link's *bypass*: a second link to the same address. It
+connects at its first use and closes with the main connection. If it can't be opened, the main connection takes its
+renewals. A bypass takes no part in roll calls, and its failure says nothing about the node.
+"""
 
 from __future__ import annotations
 
@@ -105,16 +110,28 @@ class Links:
         call.link = None
         sent_at, call.sent_at = call.sent_at, None
         try:
-            if not call.ended:
-                self._core.answered(call, link, answer)
+            if link.main is not None and not link.connected:
+                self._bypass_greeted(link, answer)
+            elif not call.ended:
+                self._core.answered(call, link.main or link, answer)
         except wire.MalformedFrame:
             call.sent_at = sent_at  # it is lost with its connection
             link.in_flight[answer.sequence] = call
             raise
 
+    def _bypass_greeted(self, bypass: Link, answer: wire.Answer) -> None:
+        if answer.code == wire.DESCRIPTION and self._core.roll_call.admits(answer.payload):
+            self.open(bypass)
+        else:
+            self.close(bypass, "it is not known to be of this cluster")
+
     # What the core asks for.
 
     def send(self, link: Link, call: Call) -> None:
+        if call.is_renewal and link.connected and link.in_flight and link.main is None:
+            link.bypass = link.bypass or Link(link.address, main=link)
+            if link.bypass.is_usable(self._timers.now):
+                link = link.bypass
         if link.connected:
             self._transmit(link, call)
         else:
@@ -144,7 +161,7 @@ class Links:
             waiting, link.waiting = link.waiting, []
             for call in waiting:
                 if not call.ended:
-                    self._transmit(link, call)
+                    self.send(link, call)
             for stream in list(link.streams):
                 stream.opened()
 
@@ -200,6 +217,7 @@ class Links:
         assert link.connection is not None
         del self._by_connection[link.connection]
         calls = link.waiting + list(link.in_flight.values())
+        was_connected = link.connected
         self._timers.cancel(link)
         link.connection, link.connected = None, False
         link.waiting, link.in_flight = [], {}
@@ -212,6 +230,17 @@ class Links:
             link.refusals = 0
             link.rests_until = self._timers.after_pause(link.failures)
         why = "%s: %s" % (link.address, reason)
+        if link.main is not None:
+            if was_connected:
+                link.rests_until = self._timers.now  # the retry of a renewal needs the bypass again
+            elif link.main.connected:
+                for call in calls:
+                    if call.is_renewal and not call.ended:
+                        self._transmit(link.main, call)
+                return
+        elif link.bypass is not None:
+            self.close(link.bypass, reason)
+            link.bypass = None
         self._core.lost(link, calls, why)
         for stream in list(link.streams):
             stream.leave()

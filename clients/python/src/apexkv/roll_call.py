@@ -89,6 +89,11 @@ class RollCall:
         self._held: dict[Link, _Greeting] = {}
         self._grace_ends_at = self._settled_at = NEVER
 
+    def admits(self, description: bytes) -> bool:
+        """Whether the node that sent this payload is known to be of the client's cluster."""
+        identity = Identity.of(wire.description(description), wire.incarnation(description))
+        return self._known is not None and self._known.admits(identity)
+
     def described(self, link: Link, description: wire.ClusterDescription, identity: Identity) -> None:
         """A node has described itself, on a new connection or on an open one."""
         known, answer = self._known, _Greeting(link, description, identity)

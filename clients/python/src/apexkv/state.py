@@ -155,8 +155,10 @@ class Group:
 class Link:
     """One node's address, and the connection to it if there is one."""
 
-    def __init__(self, address: str, is_seed: bool = False) -> None:
+    def __init__(self, address: str, is_seed: bool = False, main: Optional[Link] = None) -> None:
         self.address = address
+        self.main = main  # set if this link is a bypass
+        self.bypass: Optional[Link] = None
         self.is_seed = is_seed  # the user gave it; the others are what nodes call each other
         self.connection: Optional[int] = None
         self.connected = False  # and a node of the right cluster answered

@@ -12,11 +12,16 @@ const MOST_REDIRECTS: u32 = 4;
 
 impl Core {
     pub(super) fn answered(&mut self, id: u64, link: usize, answer: &Answer) -> Option<()> {
+        let main = self.topology.links[link].main;
+        let (answering, link) = (link, main.unwrap_or(link));
         match (&mut self.call(id).owner, answer.code) {
             (Owner::Greeting, _) => {
                 let description = ClusterDescription::of(answer)?;
                 self.remove(id);
-                self.greeted(link, description);
+                match main {
+                    Some(_) => self.bypass_greeted(answering, &description),
+                    None => self.greeted(link, description),
+                }
             }
             (&mut Owner::Stream(stream), _) => {
                 self.remove(id);

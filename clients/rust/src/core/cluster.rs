@@ -37,7 +37,7 @@ impl Core {
         }
         self.topology.greeted(link, description);
         for id in std::mem::take(&mut self.topology.links[link].waiting) {
-            self.transmit(link, id);
+            self.send(link, id);
         }
         self.route_unrouted();
     }

@@ -2,6 +2,10 @@
 //!
 //! A connection that leaves a request unanswered for too long is closed. So each sending ends, by an answer or with its
 //! connection.
+//!
+//! While other calls are in flight on a link, a renewal takes the link's *bypass*: a second link to the same address. It
+//! connects at its first use and closes with the main connection. If it cannot be opened, the main connection takes its
+//! renewals. A bypass takes no part in routing or roll calls, and its failure says nothing about the node.
 
 use super::calls::Owner;
 use super::stream::StreamId;
@@ -10,6 +14,7 @@ use super::{Core, ATTEMPT_TIMEOUT};
 use crate::connection::{self, HostName, Outlet};
 use crate::request::{Request, Target};
 use crate::wire::{self, Answer, Command, Payload};
+use crate::ClusterDescription;
 use std::collections::{HashMap, VecDeque};
 use std::time::{Duration, Instant};
 
@@ -39,6 +44,9 @@ pub struct Link {
     refusal: String,
     pub rests_until: Option<Instant>,
     probed_at: Option<Instant>,
+    bypass: Option<usize>,
+    /// Set if this link is a bypass.
+    pub main: Option<usize>,
 
     /// The id of its connection, which may still be under way.
     connection: Option<u64>,
@@ -115,11 +123,38 @@ impl Core {
 
     /// Sends a call now, or as soon as the link is open.
     pub(super) fn send(&mut self, link: usize, id: u64) {
+        let link = self.bypass(link, id).unwrap_or(link);
         if self.topology.links[link].is_open {
             self.transmit(link, id);
         } else {
             self.topology.links[link].waiting.push(id);
             self.connect(link);
+        }
+    }
+
+    /// The bypass of a link, if a call should take it.
+    fn bypass(&mut self, link: usize, id: u64) -> Option<usize> {
+        let links = &mut self.topology.links;
+        let main = &links[link];
+        if !main.is_open || main.in_flight.is_empty() || !self.calls.get(&id)?.request.is_renewal {
+            return None;
+        }
+        if main.bypass.is_none() {
+            let bypass = Link { main: Some(link), name: main.name.clone(), ..Link::new(&main.address, false) };
+            links[link].bypass = Some(links.len());
+            links.push(bypass);
+        }
+        links[link].bypass.filter(|&bypass| links[bypass].is_usable(self.now))
+    }
+
+    /// A node has described itself on a new bypass.
+    pub(super) fn bypass_greeted(&mut self, bypass: usize, description: &ClusterDescription) {
+        if !self.roll_call.admits(description) {
+            return self.fail(bypass, "it is not known to be of this cluster");
+        }
+        self.topology.links[bypass].is_open = true;
+        for id in std::mem::take(&mut self.topology.links[bypass].waiting) {
+            self.transmit(bypass, id);
         }
     }
 
@@ -234,6 +269,7 @@ impl Core {
         let why = format!("{}: {reason}", failed.address);
         let (sent, unsent) = (std::mem::take(&mut failed.in_flight), std::mem::take(&mut failed.waiting));
         let streams = std::mem::take(&mut failed.streams);
+        let (main, bypass, was_open) = (failed.main, failed.bypass, failed.is_open);
         failed.connection = None;
         failed.outlet = None;
         failed.is_open = false;
@@ -246,11 +282,19 @@ impl Core {
             failed.refusals = 0;
             backoff(failed.failures)
         };
-        failed.rests_until = Some(self.now + pause);
+        // The retry of a renewal needs the bypass again.
+        failed.rests_until = (main.is_none() || !was_open).then(|| self.now + pause);
         self.timers.cancel(Timer::Silence(link));
+        if let Some(bypass) = bypass.filter(|&bypass| self.topology.links[bypass].connection.is_some()) {
+            self.fail(bypass, reason);
+            self.topology.links[bypass].rests_until = None;
+        }
         streams.into_values().for_each(|stream| self.leave(stream, &why));
         sent.iter().for_each(|sending| self.lost(sending.call, true, &why));
-        unsent.into_iter().for_each(|id| self.lost(id, false, &why));
+        match main.filter(|&main| self.topology.links[main].is_open) {
+            Some(main) => unsent.into_iter().for_each(|id| self.transmit(main, id)),
+            None => unsent.into_iter().for_each(|id| self.lost(id, false, &why)),
+        }
         if self.topology.down(link) && self.calls.values().any(|call| matches!(call.owner, Owner::User(_))) {
             self.describe();
         }

@@ -79,6 +79,11 @@ pub struct RollCall {
 }
 
 impl RollCall {
+    /// Whether a node is known to be of the client's cluster.
+    pub fn admits(&self, description: &ClusterDescription) -> bool {
+        self.known.map_or(false, |known| known.admits(Identity::of(description)))
+    }
+
     /// Nodes that stay unsure may have left the cluster before it got its first incarnation, and will never tell that.
     fn stays_unsure(&self, now: Instant) -> bool {
         self.unsure.map_or(false, |(first, last)| now >= first + SETTLING_TIME && now < last + UNSURE_TIME)

@@ -22,7 +22,7 @@ struct Route {
 /// A link is named by its place in `links`.
 #[derive(Default)]
 pub struct Topology {
-    /// All addresses that were heard of, the seeds first.
+    /// All addresses that were heard of, the seeds first. A bypass comes after its main link, and is never trusted.
     pub links: Vec<Link>,
     /// The id of the cluster that the client belongs to.
     pub cluster: Option<u128>,

@@ -391,6 +391,17 @@ public final class ClientCore {
     }
 
     @Override
+    public boolean admits(Call greeting, ByteBuffer frame, int offset, int length) {
+      drop(greeting);
+      int answer = ClientFrame.command(frame, offset);
+      int payload = offset + ClientFrame.HEADER_BYTES;
+      int payloadBytes = length - ClientFrame.HEADER_BYTES;
+      return AnswerCodec.decode(ClientCommand.DESCRIBE, answer, frame, payload, payloadBytes)
+              instanceof Outcome.Described described
+          && rollCall.known().admits(ToldIdentity.of(described.description()));
+    }
+
+    @Override
     public boolean answered(Call call, NodeLink link, ByteBuffer frame, int offset, int length) {
       int answer = ClientFrame.command(frame, offset);
       int payload = offset + ClientFrame.HEADER_BYTES;

@@ -83,6 +83,12 @@ final class NodeLink {
    */
   LongMap<Call> inFlight = new LongMap<>();
 
+  /** The second link to this address, for renewals: see {@link NodeLinks}. */
+  @Nullable NodeLink bypass;
+
+  /** Set if this link is a bypass. */
+  @Nullable NodeLink main;
+
   NodeLink(int id, String address, boolean trusted) {
     this.id = id;
     this.address = address;

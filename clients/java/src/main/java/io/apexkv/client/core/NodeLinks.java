@@ -14,6 +14,11 @@ import java.util.List;
  *
  * <p>A connection that leaves a request unanswered for too long is closed, so that every call has
  * at most one sending under way and every sending ends: by an answer, or with its connection.
+ *
+ * <p>While other calls are in flight on a link, a renewal takes the link's <em>bypass</em>: a
+ * second link to the same address. It connects at its first use and closes with the main
+ * connection. If it can't be opened, the main connection takes its renewals. No other class sees a
+ * bypass: its answers count as the main link's, and its failure says nothing about the node.
  */
 final class NodeLinks {
 
@@ -43,6 +48,9 @@ final class NodeLinks {
   interface Owner {
     /** A connection was made: asks the node there of which cluster it is. */
     Call greeting();
+
+    /** Ends the greeting of a bypass; true if its node is known to be of the client's cluster. */
+    boolean admits(Call greeting, ByteBuffer frame, int offset, int length);
 
     /** An answer to a call that has not ended; false if it can't be understood. */
     boolean answered(Call call, NodeLink link, ByteBuffer frame, int offset, int length);
@@ -215,12 +223,25 @@ final class NodeLinks {
 
   /** Sends a call now or as soon as the link is connected. The link must be usable. */
   void send(NodeLink link, Call call, long nowNanos) {
-    if (link.state == NodeLink.State.CONNECTED) {
+    if (link.state != NodeLink.State.CONNECTED) {
+      link.waiting.addLast(call);
+      connect(link, nowNanos);
+    } else if (call.request.isRenewal()
+        && link.main == null
+        && !link.inFlight.isEmpty()
+        && bypassOf(link).isUsable(nowNanos)) {
+      send(bypassOf(link), call, nowNanos);
+    } else {
       transmit(link, call, nowNanos);
-      return;
     }
-    link.waiting.addLast(call);
-    connect(link, nowNanos);
+  }
+
+  private static NodeLink bypassOf(NodeLink link) {
+    if (link.bypass == null) {
+      link.bypass = new NodeLink(MOST_LINKS + link.id, link.address, false);
+      link.bypass.main = link;
+    }
+    return link.bypass;
   }
 
   /** Begins to connect to every seed that is not among some links, unless it rests. */
@@ -295,9 +316,9 @@ final class NodeLinks {
     link.hasAnswered = true;
     link.refusals = 0;
     for (Call call = link.waiting.poll(); call != null; call = link.waiting.poll()) {
-      transmit(link, call, nowNanos);
+      send(link, call, nowNanos);
     }
-    if (listener != null) {
+    if (listener != null && link.main == null) {
       listener.opened(link);
     }
   }
@@ -325,13 +346,20 @@ final class NodeLinks {
     boolean isFurther = (ClientFrame.flags(buffer, offset) & ClientFrame.FLAG_FURTHER) != 0;
     Call call = isFurther ? null : link.takeAnswered(sequence, nowNanos);
     if (call == null) {
-      if (listener != null && !listener.frame(link, buffer, offset, length)) {
+      if (listener != null && link.main == null && !listener.frame(link, buffer, offset, length)) {
         closeAndFail(link, "it sent a frame that doesn't fit a watch", nowNanos);
       }
       return;
     }
     call.inFlight = false;
-    if (!call.isEnded() && !owner.answered(call, link, buffer, offset, length)) {
+    NodeLink node = link.main == null ? link : link.main;
+    if (call.greeting && link.main != null) {
+      if (owner.admits(call, buffer, offset, length)) {
+        open(link, nowNanos);
+      } else {
+        closeAndFail(link, "it is not known to be of this cluster", nowNanos);
+      }
+    } else if (!call.isEnded() && !owner.answered(call, node, buffer, offset, length)) {
       String why =
           "it gave an answer that doesn't fit: 0x"
               + Integer.toHexString(ClientFrame.command(buffer, offset));
@@ -342,7 +370,7 @@ final class NodeLinks {
 
   void onTime(long nowNanos) {
     for (int id = timers.pollDue(nowNanos); id >= 0; id = timers.pollDue(nowNanos)) {
-      NodeLink link = links.get(id);
+      NodeLink link = id < MOST_LINKS ? links.get(id) : bypassOf(links.get(id - MOST_LINKS));
       if (link.state == NodeLink.State.CONNECTING) {
         closeAndFail(link, "it could not be connected in time", nowNanos);
       } else if (!link.inFlight.isEmpty()) {
@@ -364,7 +392,7 @@ final class NodeLinks {
 
   /** When the owner is told next of its silence. A new connection has its own timeout. */
   private long doubtNanos(NodeLink link) {
-    if (link.state != NodeLink.State.CONNECTED) {
+    if (link.state != NodeLink.State.CONNECTED || link.main != null) {
       return TimerQueue.NONE;
     }
     long silenceNanos = settings.attemptTimeoutNanos() / SILENCES_OF_ATTEMPT;
@@ -415,10 +443,15 @@ final class NodeLinks {
   /** Closes all connections, without a word to anybody. */
   void closeAll() {
     for (NodeLink link : links) {
-      if (link.state != NodeLink.State.IDLE) {
-        transport.close(link.connection);
-        reset(link);
-      }
+      close(link);
+      close(link.bypass);
+    }
+  }
+
+  private void close(@Nullable NodeLink link) {
+    if (link != null && link.state != NodeLink.State.IDLE) {
+      transport.close(link.connection);
+      reset(link);
     }
   }
 
@@ -435,6 +468,9 @@ final class NodeLinks {
     for (Call call = link.waiting.poll(); call != null; call = link.waiting.poll()) {
       unsent.add(call);
     }
+    NodeLink main = link.main;
+    // The retry of a renewal needs the bypass again.
+    boolean mustRest = main == null || link.state != NodeLink.State.CONNECTED;
     reset(link);
     link.firstFailureNanos = link.failures == 0 ? nowNanos : link.firstFailureNanos;
     link.lastFailureNanos = nowNanos;
@@ -447,11 +483,17 @@ final class NodeLinks {
     } else {
       link.refusals = 0;
     }
-    link.retryAtNanos = nowNanos + pauseNanos;
+    link.retryAtNanos = mustRest ? nowNanos + pauseNanos : nowNanos;
     String why = link.address + ": " + reason;
-    owner.down(link, why);
-    if (listener != null) {
-      listener.down(link);
+    if (link.bypass != null) {
+      closeAndFail(link.bypass, reason, nowNanos);
+      link.bypass = null;
+    }
+    if (main == null) {
+      owner.down(link, why);
+      if (listener != null) {
+        listener.down(link);
+      }
     }
     for (int entry = sent.first(); entry >= 0; entry = sent.next(entry)) {
       Call call = sent.valueAt(entry);
@@ -461,11 +503,18 @@ final class NodeLinks {
       }
     }
     for (Call call : unsent) {
-      if (!call.isEnded()) {
+      if (call.isEnded()) {
+        continue;
+      }
+      if (main != null && main.state == NodeLink.State.CONNECTED) {
+        transmit(main, call, nowNanos);
+      } else {
         owner.lost(call, false, why);
       }
     }
-    owner.gone(link);
+    if (main == null) {
+      owner.gone(link);
+    }
   }
 
   private void reset(NodeLink link) {
