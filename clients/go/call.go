@@ -12,6 +12,7 @@ const mostRedirects = 4 // followed without a pause; two nodes may name each oth
 type call struct {
 	command  command
 	payload  fields
+	tail     string             // the end of the payload; copied only when the call is admitted, because it may be large
 	decode   func(*answer) bool // takes a definite answer; false if it does not fit the command
 	isWrite  bool
 	readFrom ReadFrom
@@ -44,6 +45,12 @@ type call struct {
 	inDoubt bool
 }
 
+// endWith makes a string the last field of the payload.
+func (k *call) endWith(value string) *call {
+	k.payload, k.tail = k.payload.u32(uint32(len(value))), value
+	return k
+}
+
 // A step is what follows a try.
 type step int
 
@@ -55,18 +62,19 @@ const (
 
 // do waits for room among the pending requests, and then pursues a call.
 func (c *cluster) do(ctx context.Context, k *call) error {
-	if bytes := sessionBytes + len(k.payload); bytes > maxPayloadBytes {
-		return invalid("a request has at most 2 MiB, not %d bytes", bytes)
+	bytes := len(k.payload) + len(k.tail)
+	if sessionBytes+bytes > maxPayloadBytes {
+		return invalid("a request has at most 2 MiB, not %d bytes", sessionBytes+bytes)
 	}
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
-	if k.isRenewal {
-		return c.pursue(ctx, k)
+	if !k.isRenewal {
+		if !c.pending.enter(ctx, bytes) {
+			return interrupted(ctx, "too many requests of this client are pending")
+		}
+		defer c.pending.leave(bytes)
 	}
-	if !c.pending.enter(ctx, len(k.payload)) {
-		return interrupted(ctx, "too many requests of this client are pending")
-	}
-	defer c.pending.leave(len(k.payload))
+	k.payload, k.tail = append(k.payload, k.tail...), ""
 	return c.pursue(ctx, k)
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"os/exec"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -32,6 +33,23 @@ func TestARequestWaitsForRoomAmongThePendingOnes(t *testing.T) {
 		if !pending.enter(patient, bound.bytes) {
 			t.Errorf("%v: the room of a request that has ended is not given to the next", bound)
 		}
+	}
+}
+
+// The copies of many waiting writes would starve the goroutine of a renewal.
+func TestAWriteCopiesItsValueOnlyWhenItIsAdmitted(t *testing.T) {
+	client := clientOfNobody(t, WithTimeout(time.Millisecond))
+	client.cluster.pending.enter(background, mostPendingBytes)
+	value := strings.Repeat("v", 1<<20)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for _, each := range []*Client{client, client.Fenced("lock", 1)} {
+		_ = each.Put("k", value)
+		_, _ = each.CompareAndSet("k", nil, value)
+	}
+	runtime.ReadMemStats(&after)
+	if bytes := after.TotalAlloc - before.TotalAlloc; bytes >= uint64(len(value)) {
+		t.Errorf("writes that were not admitted have allocated %d bytes", bytes)
 	}
 }
 

@@ -58,7 +58,8 @@ func (c *Client) Put(key, value string) error {
 
 // PutContext sets a key to a value. The key then does not expire.
 func (c *Client) PutContext(ctx context.Context, key, value string) error {
-	_, err := c.write(ctx, NewTransaction().Put(key, value), cmdPut, fields{}.str(key).str(value), ansOK)
+	k := &call{command: cmdPut, payload: fields{}.str(key)}
+	_, err := c.write(ctx, NewTransaction().Put(key, value), k.endWith(value), ansOK)
 	return err
 }
 
@@ -69,7 +70,7 @@ func (c *Client) Del(key string) (bool, error) {
 
 // DelContext removes a key; false if there was nothing to remove.
 func (c *Client) DelContext(ctx context.Context, key string) (bool, error) {
-	return c.write(ctx, NewTransaction().Delete(key), cmdDel, fields{}.str(key), ansNotFound)
+	return c.write(ctx, NewTransaction().Delete(key), &call{command: cmdDel, payload: fields{}.str(key)}, ansNotFound)
 }
 
 // CompareAndSet is CompareAndSetContext without a context.
@@ -94,20 +95,18 @@ func (c *Client) CompareAndSetVersion(ctx context.Context, key string, version u
 func (c *Client) compareAndSet(
 	ctx context.Context, condition *Transaction, key string, expected fields, value string,
 ) (bool, error) {
-	payload := append(fields{}.str(key), expected...).str(value)
-	return c.write(ctx, condition.Put(key, value), cmdCAS, payload, ansCASFailed)
+	k := &call{command: cmdCAS, payload: append(fields{}.str(key), expected...)}
+	return c.write(ctx, condition.Put(key, value), k.endWith(value), ansCASFailed)
 }
 
 // write sends PUT, DEL or CAS, and says whether it changed something. Each is a short form of a transaction, its meaning.
 // A fenced client sends that instead. The command is answered with OK, or with the code that is given.
-func (c *Client) write(
-	ctx context.Context, meaning *Transaction, cmd command, payload fields, otherwise byte,
-) (bool, error) {
+func (c *Client) write(ctx context.Context, meaning *Transaction, k *call, otherwise byte) (bool, error) {
 	if meaning.err != nil || len(c.fences) > 0 {
 		result, err := c.first(ctx, meaning)
 		return result.Found, err
 	}
-	k := &call{command: cmd, key: meaning.clauses[0].key, payload: payload, isWrite: true}
+	k.key, k.isWrite = meaning.clauses[0].key, true
 	return fetch(ctx, c.cluster, k, func(a *answer) (bool, bool) {
 		return a.code == ansOK, a.code == ansOK || a.code == otherwise
 	})

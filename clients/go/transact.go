@@ -54,7 +54,8 @@ func (c *Client) Transact(ctx context.Context, t *Transaction) (TransactionResul
 	}
 	var inSection [sectionElse + 1]int
 	for _, each := range clauses {
-		k.payload = k.payload.str(each.key).u8(byte(each.section)).u8(byte(each.kind)).u64(uint64(each.number)).str(each.value)
+		k.payload = append(k.payload, k.tail...).str(each.key).u8(byte(each.section)).u8(byte(each.kind)).u64(uint64(each.number))
+		k.endWith(each.value)
 		k.isWrite = k.isWrite || each.kind.writes() && !t.isRenewal
 		inSection[each.section]++
 	}
