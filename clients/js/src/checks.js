@@ -16,14 +16,19 @@ function isBytes(given) {
   return typeof given === 'string' || given instanceof Uint8Array;
 }
 
+function byteLength(given, what, least, most) {
+  if (!isBytes(given)) throw new TypeError(`${what} is a string or a Uint8Array, not ${typeOf(given)}`);
+  const length = Buffer.byteLength(given);
+  if (length < least || length > most) {
+    throw new RangeError(`${what} has ${least === 0 ? 'at most' : `${least} to`} ${most} bytes, not ${length}`);
+  }
+  return length;
+}
+
 /** A copy, because the caller may change an array while its request is pending. */
 function bytes(given, what, least, most) {
-  if (!isBytes(given)) throw new TypeError(`${what} is a string or a Uint8Array, not ${typeOf(given)}`);
-  const copy = Buffer.from(given);
-  if (copy.length < least || copy.length > most) {
-    throw new RangeError(`${what} has ${least === 0 ? 'at most' : `${least} to`} ${most} bytes, not ${copy.length}`);
-  }
-  return copy;
+  byteLength(given, what, least, most);
+  return Buffer.from(given);
 }
 
 function number(given, what, expected, isValid) {
@@ -87,5 +92,6 @@ module.exports = {
   quorumKey: (given) => bytes(given, 'a key', 1, MAX_QUORUM_KEY_BYTES),
   keyspace: (given) => bytes(given, "a keyspace's name", 1, MAX_NAME_BYTES),
   value: (given) => bytes(given, 'a value', 0, MAX_VALUE_BYTES),
+  valueBytes: (given) => byteLength(given, 'a value', 0, MAX_VALUE_BYTES),
   bound: (given) => bytes(given, 'a prefix or bound', 0, MAX_KEY_BYTES),
 };

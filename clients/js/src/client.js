@@ -104,6 +104,7 @@ class ApexClient {
 
   async put(key, value, options) {
     const { timeToLiveMillis, signal } = check.options(options, 'timeToLiveMillis', 'signal');
+    this.#requireCapacity(value);
     if (this.#isFenced || timeToLiveMillis !== undefined) {
       await this.transact(new Transaction().put(key, value, { timeToLiveMillis }), { signal });
     } else {
@@ -117,6 +118,7 @@ class ApexClient {
   }
 
   async compareAndSet(key, expected, value, options) {
+    this.#requireCapacity(value);
     if (this.#isFenced) {
       const comparison = expected === null ? new Transaction().ifAbsent(key) : expecting(key, expected);
       return (await this.transact(comparison.put(key, value), options)).succeeded;
@@ -146,10 +148,12 @@ class ApexClient {
   }
 
   async append(key, value, options) {
+    this.#requireCapacity(value);
     return (await this.#first(new Transaction().append(key, value), options)).number;
   }
 
   async getAndSet(key, value, options) {
+    this.#requireCapacity(value);
     const old = await this.#first(new Transaction().get(key).put(key, value), options);
     return typeof value === 'string' ? old.text : old.value;
   }
@@ -240,6 +244,11 @@ class ApexClient {
 
   #submit(request, options) {
     return this.#core.submit(request, check.options(options, 'signal').signal);
+  }
+
+  /** Fails before a value is copied. The copies of many rejected writes would block the event loop, and so renewals. */
+  #requireCapacity(value) {
+    this.#core.requireCapacity(check.valueBytes(value));
   }
 
   async #first(transaction, options) {

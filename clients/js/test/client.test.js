@@ -138,6 +138,21 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
     assert.deepEqual(await codes, [...Array(63).fill('CLOSED'), 'BUSY']);
   });
 
+  it('rejects a write as BUSY before it copies the value', async (t) => {
+    const client = connect(t, NOWHERE, { timeoutMillis: 600_000 });
+    const value = Buffer.alloc(2 ** 20);
+    for (let i = 0; i < 63; i++) client.put('k', value).catch(() => {});
+    const from = t.mock.method(Buffer, 'from');
+    for (const each of [client, client.fenced('lock', 1)]) {
+      await assert.rejects(each.put('k', value), { code: 'BUSY' });
+      await assert.rejects(each.compareAndSet('k', null, value), { code: 'BUSY' });
+      await assert.rejects(each.append('k', value), { code: 'BUSY' });
+      await assert.rejects(each.getAndSet('k', value), { code: 'BUSY' });
+    }
+    assert.equal(from.mock.calls.filter((call) => call.arguments[0] === value).length, 0);
+    await assert.rejects(client.put('k', Buffer.alloc(2 ** 20 + 1)), RangeError);
+  });
+
   it('sends a renewal past a full window and the limit of pending requests', async (t) => {
     const { address, server } = await silentNode(t);
     const client = connect(t, address, { timeoutMillis: 60_000, attemptTimeoutMillis: 60_000 });

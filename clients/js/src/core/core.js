@@ -80,8 +80,12 @@ class Core {
     if (this.closed.aborted) throw new FailedError(CLOSED);
     if (request.era?.aborted) throw new FencedError(REPLACED);
     if (signal?.aborted) throw new FailedError(ABORTED, { cause: signal.reason });
-    if (request.isRenewal) return;
-    if (this.#calls.size >= MOST_PENDING || this.#pendingBytes + request.payload.length > MOST_PENDING_BYTES) {
+    if (!request.isRenewal) this.requireCapacity(request.payload.length);
+  }
+
+  /** Throws BUSY if a request of this size would exceed the limits of pending requests. */
+  requireCapacity(bytes) {
+    if (this.#calls.size >= MOST_PENDING || this.#pendingBytes + bytes > MOST_PENDING_BYTES) {
       throw new FailedError(`BUSY: ${this.#calls.size} requests of this client are pending; wait for some of them`);
     }
   }
