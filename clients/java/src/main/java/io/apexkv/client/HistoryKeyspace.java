@@ -35,7 +35,9 @@ import java.util.function.BiConsumer;
  * values at most 1.5 MiB. Do not change an array while its request is pending.
  *
  * <p>A handle is thread-safe. It stays bound to the first keyspace that it resolves, because a
- * recreated keyspace of the same name restarts its revisions.
+ * recreated keyspace of the same name restarts its revisions. After a drop, its requests fail with
+ * the reason NO_KEYSPACE, even if its own {@link #create} has recreated the keyspace. Get a new
+ * handle from {@link ApexClient#history}.
  */
 public final class HistoryKeyspace {
 
@@ -236,7 +238,7 @@ public final class HistoryKeyspace {
     HistoryCallback<T> then = completing(future);
     HistoryCalls known = found.get();
     if (known != null) {
-      call.accept(known, then);
+      call.accept(known, explainingDrop(then));
       return future;
     }
     HistoryCalls.find(
@@ -252,6 +254,23 @@ public final class HistoryKeyspace {
               }
             }));
     return future;
+  }
+
+  /** The usual message would deny a keyspace that may exist again under the same name. */
+  private <T> HistoryCallback<T> explainingDrop(HistoryCallback<T> then) {
+    return HistoryCallback.of(
+        then::succeeded,
+        failure ->
+            then.failed(
+                failure.reason() == HistoryFailure.Reason.NO_KEYSPACE ? dropped() : failure));
+  }
+
+  private HistoryFailure dropped() {
+    String message =
+        "NO_KEYSPACE: this handle's keyspace '"
+            + name
+            + "' was dropped; to use a new keyspace of that name, call ApexClient.history again";
+    return new HistoryFailure(HistoryFailure.Reason.NO_KEYSPACE, message, 0, 0);
   }
 
   /** A call that has thrown can't process its answer again, so it then fails. */

@@ -133,6 +133,16 @@ class RevisingTest {
   }
 
   @Test
+  void theHandleOfADroppedKeyspaceSaysToGetANewOne() {
+    config.drop();
+    assertTrue(config.create());
+
+    String message = assertThrows(FailedException.class, config::status).getMessage();
+    assertTrue(String.valueOf(message).contains("'config' was dropped; to use a new"), message);
+    assertEquals(2, client.history("config").put("k", "v"));
+  }
+
+  @Test
   void aFencedClientCannotWriteWithoutItsToken() {
     ApexClient fenced = client.fenced("lock", 7);
     assertThrows(UnsupportedOperationException.class, () -> fenced.history("config"));
