@@ -23,6 +23,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Provides an {@link ApexClient}, and an adapter for each supported library on the class path. */
@@ -30,6 +31,11 @@ import org.springframework.integration.support.locks.LockRegistry;
 @EnableConfigurationProperties(ApexProperties.class)
 public final class ApexAutoConfiguration {
   ApexAutoConfiguration() {}
+
+  @Bean
+  static UnknownProperties apexUnknownProperties(Environment environment) {
+    return new UnknownProperties(environment);
+  }
 
   /** An embedded node, for the beans that must also load without {@code apexkv-embedded}. */
   record LocalNode(

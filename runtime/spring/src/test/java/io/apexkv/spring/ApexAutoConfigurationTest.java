@@ -17,9 +17,11 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,36 @@ class ApexAutoConfigurationTest {
   private ApplicationContextRunner embedded() {
     return runner.withPropertyValues(
         "apexkv.embedded.directory=" + directory, "apexkv.embedded.memory=96MB");
+  }
+
+  @Test
+  void eachUnknownPropertyIsNamedInAWarning() {
+    Logger logger = Logger.getLogger(UnknownProperties.class.getName());
+    List<String> warnings = new ArrayList<>();
+    logger.setFilter(
+        record -> {
+          warnings.add(record.getMessage());
+          return false;
+        });
+    try {
+      runner
+          .withPropertyValues(
+              "apexkv.servers[0]=127.0.0.1:1",
+              "apexkv.lockTtl=5s",
+              "apexkv.timeout=",
+              "apexkv.embedded.start-timeout=1s",
+              "apexkv.cluster-key=secret",
+              "apexkv.embedded.memmory=1GB")
+          .run(context -> assertTrue(context.isRunning()));
+    } finally {
+      logger.setFilter(null);
+    }
+    String rest = " is unknown and has no effect; see docs/guides/spring.md";
+    assertEquals(
+        List.of(
+            "The property apexkv.cluster-key" + rest,
+            "The property apexkv.embedded.memmory" + rest),
+        warnings);
   }
 
   @Test
