@@ -69,7 +69,7 @@ public final class Membership {
     levels.recovered(
         wal.notes().mapCommitIndex() > 0
             || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
-    users.recovered(wal.notes().mapCommitIndex(), wal.notes().isDefaultRestricted());
+    users.recovered(wal.notes().mapCommitIndex(), wal.notes().isAccessRestricted());
     updateGossip();
     gossip.begin(nowNanos, bootCounter);
   }
@@ -93,7 +93,7 @@ public final class Membership {
   /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
   public void flush(long nowNanos) {
     levels.saveFoundingLevel(maps.map());
-    wal.notes().restrictsDefault(users.isDefaultRestricted()); // before a later index is saved
+    wal.notes().restrictsAccess(users.isAccessRestricted()); // before a later index is saved
     int level = levels.due(maps.map());
     if (level > maps.map().level()) {
       keeper.raiseLevel(level);

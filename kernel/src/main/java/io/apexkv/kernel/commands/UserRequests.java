@@ -65,7 +65,7 @@ public final class UserRequests implements CommandHandler {
       answers.error(request, Descriptions.unwantedPayload(length));
     } else if (!life.isServing()) {
       answers.error(request, life.refusal());
-    } else if (maps.isReplaying()) {
+    } else if (maps.isReplaying() || users.isCatchingUp()) {
       answers.error(request, ErrorCause.USERS_LOADING.message());
     } else {
       answers.whole(request, ClientAnswer.USERS, UserCodec.encode(users.report()));

@@ -40,6 +40,9 @@ public final class UserService {
   private UserTable table = UserTable.OPEN;
   private long version;
 
+  /** Whether {@link #table} restricts anonymous clients. */
+  private boolean isRestricted;
+
   /** The applied index at which the table was last read. */
   private long seenIndex;
 
@@ -49,12 +52,16 @@ public final class UserService {
   private boolean isAwaited;
 
   private boolean isRecovered;
+
+  /** Whether this node has restarted, and has not caught up with group 0 since. */
+  private boolean isBehind;
+
   private long catchUpDeadlineNanos;
 
   /** The commit index of group 0 in the superblock, at boot. */
   private long savedIndex;
 
-  /** Whether the default user was no admin at that index. */
+  /** Whether anonymous clients were restricted at that index. */
   private boolean wasRestricted;
 
   /** Whether the last table has a newer format than this program can read. */
@@ -114,22 +121,28 @@ public final class UserService {
   }
 
   /** The log is read. The arguments are from the superblock. */
-  public void recovered(long mapCommitIndex, boolean isDefaultRestricted) {
+  public void recovered(long mapCommitIndex, boolean isAccessRestricted) {
     isRecovered = true;
+    isBehind = isAwaited || mapCommitIndex > 0;
     savedIndex = mapCommitIndex;
-    wasRestricted = isDefaultRestricted;
+    wasRestricted = isAccessRestricted;
     catchUpDeadlineNanos = clock.nowNanos() + catchUpTimeoutNanos;
   }
 
-  /** Whether the superblock must say that the default user is no admin. */
-  public boolean isDefaultRestricted() {
+  /** Whether the superblock must say that anonymous clients are restricted. */
+  public boolean isAccessRestricted() {
     boolean isReplayed = isAwaited && version <= savedIndex;
-    return isReplayed ? wasRestricted : !table.isDefaultAdmin();
+    return isReplayed ? wasRestricted : isRestricted;
   }
 
-  /** Whether the table is gone, or is from before the default user was restricted. */
+  /** Whether the table is gone, or is from before anonymous clients were restricted. */
   private boolean isLost() {
-    return version == 0 || (wasRestricted && version <= savedIndex && table.isDefaultAdmin());
+    return version == 0 || (wasRestricted && version <= savedIndex && !isRestricted);
+  }
+
+  /** Whether the users may have changed while this node was down, and it still waits to learn. */
+  public boolean isCatchingUp() {
+    return isBehind && clock.nowNanos() < catchUpDeadlineNanos;
   }
 
   /** Reads the table again, if entries were applied or a snapshot was loaded. */
@@ -142,9 +155,9 @@ public final class UserService {
       seenIndex = source.applied();
       read(source.state().engine());
     }
-    if (isAwaited && isRecovered && !isLost() && !maps.isReplaying()) {
-      // Users may have been removed while this node was down.
-      isAwaited = !source.raft().hasCaughtUp() && clock.nowNanos() < catchUpDeadlineNanos;
+    if (isRecovered && !maps.isReplaying()) {
+      isBehind = isBehind && !source.raft().hasCaughtUp();
+      isAwaited = isAwaited && (isLost() || isCatchingUp());
     }
   }
 
@@ -154,6 +167,7 @@ public final class UserService {
       UserTable read = UserCodec.decode(value.buffer(), value.offset(), value.length());
       isUnreadable = read == null;
       table = read == null ? table : read;
+      isRestricted = table.restrictsAnonymous();
       version = value.changed();
     }
   }

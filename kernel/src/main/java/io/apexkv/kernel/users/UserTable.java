@@ -86,6 +86,16 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
     return users.getFirst().roles().contains(ADMIN.name());
   }
 
+  /** Whether clients without a login can't do everything, here or at an etcd endpoint. */
+  public boolean restrictsAnonymous() {
+    for (RoleRow role : roles) {
+      if (EtcdNames.markedKeyspace(role.name(), EtcdNames.AUTH_ENABLED) != 0) {
+        return true;
+      }
+    }
+    return !isDefaultAdmin();
+  }
+
   /** Returns a copy in which clients without a login have no role. */
   public UserTable withDefaultOff() {
     return with(users.getFirst().withRoles(List.of()));

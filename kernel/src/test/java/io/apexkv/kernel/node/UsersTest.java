@@ -2,6 +2,7 @@ package io.apexkv.kernel.node;
 
 import static io.apexkv.kernel.node.MiniClient.assertBegins;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.apexkv.kernel.Principal;
@@ -21,6 +22,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.SnapshotOffer;
@@ -146,6 +148,25 @@ final class UsersTest {
     three.healAll();
     three.await(() -> follower.kernel.users().isSure(), "the leader's users");
     assertEquals(closed(open), follower.kernel.users().table());
+  }
+
+  @Test
+  void aRestartedNodeWithoutUsersReportsThatOnlyAfterItHasCaughtUp() {
+    MiniCluster three = MiniCluster.elected(3, 1, Configs.SMALL);
+    three.raiseLevel(ClusterLevel.TWO);
+    MiniServer follower = three.follower(0);
+    three.run(500);
+    three.isolate(follower);
+    three.restart(follower);
+    three.run(20);
+    MiniClient endpoint = new MiniClient(three, follower, 1);
+    assertEquals(
+        ErrorCause.USERS_LOADING.message(), endpoint.ask(ClientCommand.GET_USERS, new Payload()));
+
+    three.healAll();
+    three.await(() -> !follower.kernel.users().isCatchingUp(), "the leader's log");
+    assertNotEquals(
+        ErrorCause.USERS_LOADING.message(), endpoint.ask(ClientCommand.GET_USERS, new Payload()));
   }
 
   @Test

@@ -72,6 +72,7 @@ public final class NodeEndpoint {
   private Recovery recovery = (_, _) -> {};
   private Runnable beforeServing = () -> {};
   private boolean refusesAnonymous;
+  private boolean trustsMembers;
   private volatile boolean isServing;
   private volatile @Nullable UserMistake failure;
 
@@ -118,6 +119,14 @@ public final class NodeEndpoint {
     refusesAnonymous = refuses;
   }
 
+  /**
+   * Sets whether the recovery has all permissions; see {@link AuthState#trustsMembers}. Call it
+   * before {@link #start}.
+   */
+  public void trustMembers(boolean trusts) {
+    trustsMembers = trusts;
+  }
+
   public boolean isServing() {
     return isServing;
   }
@@ -127,6 +136,7 @@ public final class NodeEndpoint {
     isLive = node.meters()::isLive;
     node.logins().setEtcdKeyspace(settings.ownsCluster ? keyspace : "");
     node.logins().setAwaitsUsers(refusesAnonymous);
+    node.logins().setTrustsMembers(trustsMembers);
     Thread.ofPlatform()
         .daemon()
         .name("etcd-endpoint")
@@ -135,6 +145,7 @@ public final class NodeEndpoint {
               try {
                 listen();
                 recovery.run(launcher.settings().localAddress(), keyspace);
+                node.logins().setTrustsMembers(false);
                 while (launcher.isMoving()) {
                   Thread.sleep(ClusterLink.POLL_INTERVAL);
                 }

@@ -34,12 +34,16 @@ record PeerPortMonitor(ClusterLink link, AuthState node) {
     node.setPeerPortRisk(risk);
   }
 
-  /** The next check repeats a change that has failed. */
+  /**
+   * Also stores the table once if nobody has: only a node that has a table waits for newer ones
+   * after a restart, and the port may be closed while it is down. The next check repeats a change
+   * that has failed.
+   */
   private void closeIfDue() {
     int keyspace = link.keyspace();
     LeaderStatus status = link.leaderStatus();
     if (FeatureGate.CLOSED_PEER_PORT.isOpenAt(status.level())
-        && ClosedPort.isPending(status.users(), keyspace)) {
+        && (status.usersVersion() == 0 || ClosedPort.isPending(status.users(), keyspace))) {
       try {
         link.changeUsers(
                 table ->

@@ -131,14 +131,14 @@ public final class SuperblockNotes {
     }
   }
 
-  public boolean isDefaultRestricted() {
-    return store.current().has(Superblock.DEFAULT_RESTRICTED);
+  public boolean isAccessRestricted() {
+    return store.current().has(Superblock.ACCESS_RESTRICTED);
   }
 
-  /** Saves whether the default user is no admin, so that no lost entry can open this node. */
-  public void restrictsDefault(boolean isRestricted) {
-    if (isRestricted != isDefaultRestricted()) {
-      mapCommitVersion = writeFlag(Superblock.DEFAULT_RESTRICTED, isRestricted);
+  /** Saves whether anonymous clients are restricted, so that no lost entry can open this node. */
+  public void restrictsAccess(boolean isRestricted) {
+    if (isRestricted != isAccessRestricted()) {
+      mapCommitVersion = writeFlag(Superblock.ACCESS_RESTRICTED, isRestricted);
     }
   }
 

@@ -73,11 +73,16 @@ public final class AsEtcdCommand extends ApexCommand {
     node.addAll(directory.prepare());
     EndpointTls.ignoreServerNames();
     boolean isFirstStart = node.contains("--bootstrap=true");
+    boolean isForced = config.flags().isSet("force-new-cluster") && !isFirstStart;
+    boolean mayLackUsers = isForced && !peerTls.authenticatesPeers();
     AtomicReference<Runnable> endRestore = new AtomicReference<>(() -> {});
     NodeEndpoint.Recovery recovery =
         (address, keyspace) -> {
-          if (config.flags().isSet("force-new-cluster") && !isFirstStart) {
+          if (isForced) {
             ForcedRefound.run(address);
+          }
+          if (mayLackUsers) {
+            new LostAuthRecovery(address, keyspace).run();
           }
           if (directory.isRestoring()) {
             SnapshotRestore restore = new SnapshotRestore(config.directory(), address, keyspace);
@@ -93,6 +98,7 @@ public final class AsEtcdCommand extends ApexCommand {
             new EndpointLauncher(endpoint)
                 .beforeConnecting(recovery)
                 .refuseAnonymous(directory.isRestoringAuth())
+                .trustMembers(mayLackUsers)
                 .beforeServing(
                     () -> {
                       directory.finishStart();

@@ -35,6 +35,12 @@ public final class EndpointLauncher {
     return this;
   }
 
+  /** See {@link NodeEndpoint#trustMembers}. */
+  public EndpointLauncher trustMembers(boolean trusts) {
+    endpoint.trustMembers(trusts);
+    return this;
+  }
+
   void listen() {
     endpoint.listen();
   }

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** etcd's runbooks for restores and a lost quorum, with etcd's own tools, on {@code as-etcd}. */
 @Tag("full")
@@ -472,6 +474,39 @@ class EtcdRunbookTest {
     c.startEtcd(c.initialFlags(List.of(c)));
     assertEquals("v", c.awaitCtl(GET + "k"));
     assertTrue(c.ctl("lease timetolive " + lease).contains("TTL(3000s)"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aForcedMemberThatHasLostItsUsersStillRequiresALogin(boolean losesAll) throws Exception {
+    RunbookMember sole = members(null, "a").getFirst();
+    sole.start(sole.initialFlags(List.of(sole)));
+    sole.awaitCtl("put secret swordfish");
+    Deployment.await(() -> usersVersion(sole) > 0); // so a restarted member waits for later tables
+    enableAuth(sole);
+    sole.awaitCtl(ROOT + "put later v");
+    sole.close();
+    try (var segments = Files.newDirectoryStream(sole.data.resolve("apexkv"), "wal-*1")) {
+      Path log = segments.iterator().next();
+      byte[] bytes = Files.readAllBytes(log);
+      String text = new String(bytes, StandardCharsets.ISO_8859_1);
+      bytes[losesAll ? text.indexOf("reader") : text.lastIndexOf("reader")]++; // in each table
+      Files.write(log, bytes);
+    }
+    if (losesAll) {
+      Files.writeString(sole.data.resolve("reset-root-password"), "top");
+    }
+
+    sole.start(sole.initialFlags(List.of(sole)), "--force-new-cluster");
+
+    sole.awaitCtl(ROOT + "put secret again");
+    assertTrue(sole.log().contains("changes of users were lost"), sole.log());
+    assertEquals(1, sole.tryCtl(GET + "secret").exitCode());
+    assertPeerPortIsClosed(sole);
+  }
+
+  private static long usersVersion(RunbookMember member) {
+    return new UserClient(List.of(member.peerAddress)).newest().version();
   }
 
   /** A CA, and a certificate for servers and peers. etcd refuses those of {@code apex certs}. */

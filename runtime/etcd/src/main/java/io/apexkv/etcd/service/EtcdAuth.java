@@ -167,6 +167,19 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
         .toList();
   }
 
+  /** A copy with authentication enabled. A missing root is added, without a password. */
+  public EtcdAuth enabled() {
+    ByteString name = ByteString.copyFromUtf8(EtcdUsers.ROOT);
+    List<User> all = new ArrayList<>(users);
+    if (all.stream().noneMatch(user -> user.getName().equals(name))) {
+      all.add(User.newBuilder().setName(name).build());
+    }
+    all.replaceAll(
+        user ->
+            user.getName().equals(name) ? user.toBuilder().addRoles(EtcdUsers.ROOT).build() : user);
+    return new EtcdAuth(all, roles, true);
+  }
+
   /** A copy in which all passwords are lost. */
   public EtcdAuth withoutPasswords() {
     return new EtcdAuth(

@@ -165,7 +165,10 @@ public final class AuthContext {
   /** Makes an anonymous client a {@link Principal#MEMBER}. Like a peer, it proves nothing. */
   public void becomeMember() {
     if (login.user() == Principal.DEFAULT_USER) {
-      become(new Login(Principal.DEFAULT_USER, Principal.MEMBER.secret(), login.caller()));
+      become(
+          logins.trustsMembers()
+              ? new Login(Principal.SERVER, 0, login.caller())
+              : new Login(Principal.DEFAULT_USER, Principal.MEMBER.secret(), login.caller()));
     }
   }
 

@@ -25,6 +25,7 @@ public final class AuthState {
   private final Map<LoginResult, LongAdder> counts = new EnumMap<>(LoginResult.class);
   private volatile UserSnapshot known;
   private volatile boolean awaitsUsers;
+  private volatile boolean trustsMembers;
   private volatile String etcdKeyspace = "";
   private volatile PeerPortRisk peerPortRisk = PeerPortRisk.NONE;
 
@@ -61,6 +62,18 @@ public final class AuthState {
 
   public void setAwaitsUsers(boolean awaits) {
     awaitsUsers = awaits;
+  }
+
+  /**
+   * Whether a member's login counts as the cluster key. A port without peer authentication has no
+   * other way to recover lost users, and there a member may do everything anyway.
+   */
+  public boolean trustsMembers() {
+    return trustsMembers;
+  }
+
+  public void setTrustsMembers(boolean trusts) {
+    trustsMembers = trusts;
   }
 
   public UserSnapshot known() {

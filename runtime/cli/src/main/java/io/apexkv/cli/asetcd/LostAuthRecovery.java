@@ -1,0 +1,74 @@
+package io.apexkv.cli.asetcd;
+
+import io.apexkv.admin.MapClient;
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.cli.users.UserClient;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.history.HistoryName;
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
+import io.apexkv.etcd.copy.EtcdCopier;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.etcd.link.OutageLogger;
+import io.apexkv.etcd.service.EtcdAuth;
+import io.apexkv.kernel.users.ClosedPort;
+import io.apexkv.kernel.users.UserTable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A refound replaces lost users by a table that admits only the cluster key. A member with a plain
+ * peer port has no such key, so this protects its data by etcd's authentication instead.
+ *
+ * @param node where this process reaches its node
+ */
+record LostAuthRecovery(String node, String keyspace) {
+  private static final Logger LOG = LoggerFactory.getLogger(LostAuthRecovery.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** Does nothing if the member can use the table. */
+  void run() throws InterruptedException {
+    OutageLogger waits = new OutageLogger();
+    while (true) {
+      try {
+        recover();
+        return;
+      } catch (IOException | UserMistake failed) {
+        if (failed instanceof UserMistake mistake && mistake.exitCode() == ExitCodes.WRONG_USE) {
+          throw mistake;
+        }
+        waits.note("the users are not checked yet: " + failed.getMessage());
+        Thread.sleep(ClusterLink.POLL_INTERVAL);
+      }
+    }
+  }
+
+  private void recover() throws IOException {
+    UserClient users = new UserClient(List.of(node));
+    if (!users.newest().table().users().getFirst().roles().isEmpty()) {
+      return;
+    }
+    int level =
+        new MapClient(List.of(node), TIMEOUT).await("read the cluster map", _ -> true).level();
+    try (ApexClient client = NodeConnector.client(List.of(node)).timeout(TIMEOUT).build()) {
+      Optional<Integer> id = EtcdCopier.find(client::submit, keyspace).map(HistoryName::id);
+      var _ = users.change(table -> protect(table, id, level));
+      LOG.warn(
+          id.isEmpty()
+              ? "the users and the keyspace were lost, so authentication is disabled"
+              : "changes of users were lost, so authentication is enabled. Check 'etcdctl user"
+                  + " list'. If root has no password, set it with the file reset-root-password");
+    }
+  }
+
+  static UserTable protect(UserTable lost, Optional<Integer> keyspace, int level) {
+    UserTable open = lost.with(lost.users().getFirst().withRoles(List.of(UserTable.ADMIN.name())));
+    return keyspace
+        .map(id -> ClosedPort.follow(EtcdAuth.of(open, id).enabled().applyTo(open, id), id, level))
+        .orElse(open);
+  }
+}
