@@ -196,6 +196,7 @@ class ClientSettingsTest {
     String allowed = "(?is).*access-control-allow-origin: https://app.test:8443.*";
     assertTrue(tools.curl(socket + RANGE + "-H Origin:https://app.test:8443").matches(allowed));
     assertTrue(serves(socket + RANGE + "-X OPTIONS -H Origin:https://app.test:8443"));
+    assertTrue(serves(socket + RANGE + "-X OPTIONS")); // HAProxy's default check
     assertFalse(tools.curl(socket + RANGE + "-H Origin:https://other.test").contains("Allow-Or"));
     String put = socket + "/v3/kv/put -d {\"key\":\"%s\",\"value\":\"%<s\"}";
     assertTrue(serves(put.formatted("a".repeat(2000))));

@@ -66,19 +66,19 @@ record GatewayRoutes(Gateway gateway, EtcdCaller caller, GatewayResponse answer)
     }
     // Browsers send Origin with every POST, even after DNS rebinding.
     String origin = answer.request.headers().get(HttpHeaderNames.ORIGIN);
-    if (origin == null) {
-      return true;
+    if (origin != null) {
+      if (!gateway.policy().allowsOrigin(origin)) {
+        throw GatewayErrors.refusal(
+            Status.PERMISSION_DENIED, "web pages may not use this port; send no header Origin");
+      }
+      answer.allowedOrigin = gateway.policy().allowsOrigin("*") ? "*" : origin;
     }
-    if (!gateway.policy().allowsOrigin(origin)) {
-      throw GatewayErrors.refusal(
-          Status.PERMISSION_DENIED, "web pages may not use this port; send no header Origin");
-    }
-    answer.allowedOrigin = gateway.policy().allowsOrigin("*") ? "*" : origin;
-    boolean isPreflight = answer.request.method().equals(HttpMethod.OPTIONS);
-    if (isPreflight) {
+    // As in etcd, at any path. It is a browser's preflight, and HAProxy's default check.
+    boolean isOptions = answer.request.method().equals(HttpMethod.OPTIONS);
+    if (isOptions) {
       answer.sendText(HttpResponseStatus.OK, Probes.TEXT, "");
     }
-    return !isPreflight;
+    return !isOptions;
   }
 
   private void metrics() {
