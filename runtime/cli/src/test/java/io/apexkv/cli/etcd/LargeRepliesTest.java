@@ -7,24 +7,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Iterators;
 import com.google.protobuf.util.JsonFormat;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeRequest.SortOrder;
 import io.etcd.jetcd.api.RangeRequest.SortTarget;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.SnapshotRequest;
+import io.etcd.jetcd.api.SnapshotResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.etcd.jetcd.api.WatchResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,6 +130,22 @@ class LargeRepliesTest {
 
     assertKeys(
         large.reversed(), client.kv.range(descending("b/").setLimit(KEYS).build()).getKvsList());
+  }
+
+  @Test
+  @Timeout(50) // less than the time after which a stalled download is aborted
+  void aStalledDownloadDelaysNoOtherSnapshot() {
+    fill("h/");
+    try (RawEtcd stalled = new RawEtcd(small.url())) {
+      assertTrue(download(stalled).next().getRemainingBytes() > 8 << 20);
+
+      assertEquals(0, Iterators.getLast(download(client)).getRemainingBytes());
+    }
+  }
+
+  private static Iterator<SnapshotResponse> download(RawEtcd from) {
+    return MaintenanceGrpc.newBlockingStub(from.channel)
+        .snapshot(SnapshotRequest.getDefaultInstance());
   }
 
   @Test

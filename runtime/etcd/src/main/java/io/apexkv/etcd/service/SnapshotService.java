@@ -29,7 +29,7 @@ final class SnapshotService {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /** A client that reads nothing for this long loses its turn. */
+  /** A client that reads nothing for this long is aborted, to free the file. */
   private static final int STALL_SECONDS = 60;
 
   private final Executor worker;
@@ -96,24 +96,30 @@ final class SnapshotService {
       try {
         requireActive();
         call.later(call::holdHistory);
-        writeAndSend(Files.createTempFile("apex-snapshot-", ".part"));
-        call.later(() -> call.end(Status.OK));
+        write(Files.createTempFile("apex-snapshot-", ".part"));
       } catch (IOException | RuntimeException failed) {
-        LOG.warn("a snapshot has failed: {}", failed.toString());
-        call.later(
-            () ->
-                call.end(
-                    Status.ABORTED.withDescription(
-                        "apexkv: the snapshot has failed: " + failed.getMessage())));
+        fail(failed);
       }
     }
 
-    private void writeAndSend(Path file) throws IOException {
-      try (InputStream in = Files.newInputStream(file)) {
+    /** Another thread sends the file, so that a slow client delays no other snapshot. */
+    private void write(Path file) throws IOException {
+      try {
         long revision = writer.write(keyspace, this::users, file, this::requireActive);
         call.later(call::releaseHistory);
         long bytes = Files.size(file);
-        Files.delete(file); // so that a crash during a slow transfer leaves nothing behind
+        InputStream in = Files.newInputStream(file);
+        served
+            .scheduler
+            .newWorker("etcd-snapshot-sender")
+            .execute(() -> sendAll(in, bytes, revision));
+      } finally {
+        Files.deleteIfExists(file); // so that a crash during a slow transfer leaves nothing behind
+      }
+    }
+
+    private void sendAll(InputStream in, long bytes, long revision) {
+      try (in) {
         for (long left = bytes; left > 0; left -= CHUNK_BYTES) {
           byte[] blob = in.readNBytes(CHUNK_BYTES);
           send(
@@ -122,9 +128,17 @@ final class SnapshotService {
                   .setRemainingBytes(left - blob.length),
               revision);
         }
-      } finally {
-        Files.deleteIfExists(file);
+        call.later(() -> call.end(Status.OK));
+      } catch (IOException | RuntimeException failed) {
+        fail(failed);
       }
+    }
+
+    private void fail(Exception failed) {
+      LOG.warn("a snapshot has failed: {}", failed.toString());
+      Status status =
+          Status.ABORTED.withDescription("apexkv: the snapshot has failed: " + failed.getMessage());
+      call.later(() -> call.end(status));
     }
 
     private void send(SnapshotResponse.Builder chunk, long revision) throws IOException {
