@@ -3,7 +3,6 @@ package io.apexkv.tools.etcdsim;
 import static io.apexkv.tools.etcdsim.Simulation.ROOT;
 import static io.apexkv.tools.etcdsim.Simulation.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.CompactionRequest;
@@ -43,6 +42,7 @@ class SlowReadersTest {
     sim.run(1_000);
     sim.ask(KVGrpc.getDeleteRangeMethod(), DELETION);
     sim.run(1_000);
+    sim.ask(KVGrpc.getPutMethod(), Watchers.put("z", ""));
     long last = sim.ask(KVGrpc.getPutMethod(), Watchers.put("z", "")).getHeader().getRevision();
     sim.ask(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(last).build());
   }
@@ -85,6 +85,29 @@ class SlowReadersTest {
   }
 
   @Test
+  void aWatchThatLagsBrieflyOutlastsItButANewOneIsRefused() {
+    var paused = endpoint.call(WatchGrpc.getWatchMethod(), ROOT, Watchers.create("b", 0));
+    List<Long> revisions = new ArrayList<>();
+    paused.onReply =
+        reply ->
+            reply.getEventsList().forEach(each -> revisions.add(each.getKv().getModRevision()));
+    sim.run(1_000);
+    paused.stall(8_000);
+    long last = 0;
+    for (int i = 0; i < 20; i++) {
+      last = sim.ask(KVGrpc.getPutMethod(), Watchers.put("b", "")).getHeader().getRevision();
+    }
+    sim.ask(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(last).build());
+    var late = endpoint.call(WatchGrpc.getWatchMethod(), ROOT, Watchers.create("b", last - 5));
+    List<Long> refusals = new ArrayList<>();
+    late.onReply = reply -> refusals.add(reply.getCompactRevision());
+    sim.run(10_000);
+
+    assertEquals(20, revisions.size());
+    assertEquals(List.of(0L, last), refusals);
+  }
+
+  @Test
   void aWatchGetsALargeRevisionWithItsPreviousValues() {
     WatchRequest.Builder request = Watchers.create("a", 0).toBuilder();
     request.getCreateRequestBuilder().setPrevKv(true);
@@ -96,7 +119,10 @@ class SlowReadersTest {
     deleteAndCompact();
     sim.run(25_000);
 
-    assertTrue(watch.isOpen());
+    sim.ask(KVGrpc.getPutMethod(), Watchers.put("a", ""));
+    sim.run(1_000);
+
     assertEquals(KEYS, havePrevious.stream().filter(has -> has).count());
+    assertEquals(KEYS + 1, havePrevious.size());
   }
 }

@@ -89,6 +89,12 @@ public final class HubWatch {
   private @Nullable ChangeFeed largeFeed;
   private boolean isMeasured;
 
+  /**
+   * Whether its start is known to have been valid. Its reads then count as in flight, so a short
+   * lag survives a compaction, as it does in etcd's buffers.
+   */
+  private boolean hasBegun;
+
   private boolean isSynced;
   private boolean isIdle = true;
   private boolean hasEnded;
@@ -134,9 +140,18 @@ public final class HubWatch {
 
   /** The feed for the next turn of an unsynced watch. */
   ChangeFeed feed() {
-    return largeFeed != null
-        ? largeFeed
-        : hub.calls.changes(query.keys(), next, query.withPrevious());
+    return largeFeed != null ? largeFeed : feedOf(query.keys(), query.withPrevious());
+  }
+
+  /** A feed from this watch's next revision. */
+  ChangeFeed feedOf(KeyInterval keys, boolean withPrevious) {
+    ChangeFeed feed = hub.calls.changes(keys, next, withPrevious);
+    return hasBegun ? feed.rewoundTo(next) : feed;
+  }
+
+  /** Whether a batch from its next revision or an earlier one has something for this watch. */
+  boolean canContinueWith(ChangeBatch batch) {
+    return next <= batch.complete() && (hasBegun || next >= batch.floor());
   }
 
   /** Starts to deliver the next revision in parts; false if the listener takes no parts. */
@@ -172,6 +187,7 @@ public final class HubWatch {
       large = null;
       largeFeed = null;
       isIdle = false;
+      hasBegun = true;
       next++;
       syncOrQueue();
       stream.unlock(this);
@@ -196,6 +212,7 @@ public final class HubWatch {
   void create(long revision) {
     if (!hasEnded) {
       next = query.start() > 0 ? query.start() : revision + 1;
+      hasBegun = next > revision;
       stream.watches.add(this);
       listener.created(revision);
       syncOrQueue();
@@ -256,7 +273,7 @@ public final class HubWatch {
   /** Whether this watch can reuse a batch that was read for another unsynced watch. */
   boolean canShare(HubWatch reader, ChangeBatch batch) {
     return next >= reader.next
-        && next <= batch.complete()
+        && canContinueWith(batch)
         && query.withPrevious() == reader.query.withPrevious()
         && Arrays.equals(query.keys().key(), reader.query.keys().key())
         && Arrays.equals(query.keys().end(), reader.query.keys().end());
@@ -286,6 +303,7 @@ public final class HubWatch {
   boolean trySync() {
     isSynced = next > hub.complete();
     if (isSynced) {
+      hasBegun = true;
       hub.synced.add(this);
     }
     return isSynced;
@@ -299,6 +317,7 @@ public final class HubWatch {
 
   private void send(List<KeyChange> changes, long complete) {
     next = complete + 1;
+    hasBegun = true;
     if (!changes.isEmpty()) {
       isIdle = false;
       listener.changed(changes, complete);

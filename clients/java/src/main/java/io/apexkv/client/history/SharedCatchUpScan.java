@@ -27,15 +27,17 @@ final class SharedCatchUpScan {
     if (isReading || waiting.size() <= hub.settings.mostFeeds()) {
       return;
     }
-    long first = Long.MAX_VALUE;
+    HubWatch first = null;
     for (HubWatch watch : waiting) {
-      if (watch.next() < first && watch.next() != skipped && watch.takesBatches()) {
-        first = watch.next();
+      if ((first == null || watch.next() < first.next())
+          && watch.next() != skipped
+          && watch.takesBatches()) {
+        first = watch;
       }
     }
-    if (first <= hub.complete()) {
+    if (first != null && first.next() <= hub.complete()) {
       isReading = true;
-      read(first, hub.calls.changes(KeyInterval.all(), first, true));
+      read(first.next(), first.feedOf(KeyInterval.all(), true));
     }
   }
 
@@ -59,7 +61,7 @@ final class SharedCatchUpScan {
     List<HubWatch> served = new ArrayList<>();
     WatchesByKey byKey = new WatchesByKey();
     for (HubWatch watch : waiting) {
-      if (watch.next() >= first && watch.next() <= batch.complete()) {
+      if (watch.next() >= first && watch.canContinueWith(batch)) {
         served.add(watch);
         byKey.add(watch);
       }

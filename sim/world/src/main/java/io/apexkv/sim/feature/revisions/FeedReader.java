@@ -70,12 +70,6 @@ final class FeedReader extends MvccSimClient {
     if (reading.checker.refused(baseline, failure)) {
       reading.checker.expect(failure, failure.reason() == Reason.COMPACTED);
       reading.watch.compacted(failure.floor());
-      MvccCheck.DURABLE_WATCHES.require(
-          context,
-          !reading.watch.hasBegun()
-              || !reading.checker.isInGrace(reading.watch.complete() + 1, profile.graceMillis()),
-          () ->
-              reading.watch + " is compacted within the grace of " + profile.graceMillis() + " ms");
     }
     if (BlockingMvccClient.isRetryable(failure)) {
       pollSoon(reading);

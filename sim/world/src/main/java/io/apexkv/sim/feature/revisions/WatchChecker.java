@@ -42,10 +42,6 @@ final class WatchChecker {
     return complete;
   }
 
-  boolean hasBegun() {
-    return !progressPoints.isEmpty();
-  }
-
   /** Records events that were delivered in one batch. */
   void changed(List<KeyChange> changes) {
     if (changes.isEmpty()) {
@@ -87,6 +83,12 @@ final class WatchChecker {
         context,
         compactRevision <= checker.maxCompactRevision() && isBelow,
         () -> this + " has all up to " + complete + ", but ends at the floor " + compactRevision);
+    long graceMillis = MvccWorkloadProfile.of(context.plan()).graceMillis();
+    boolean hasBegun = !progressPoints.isEmpty() || !deliveries.isEmpty();
+    MvccCheck.DURABLE_WATCHES.require(
+        context,
+        !hasBegun || !checker.isInGrace(complete + 1, graceMillis),
+        () -> this + " is compacted within the grace of " + graceMillis + " ms");
   }
 
   private void verify() {
