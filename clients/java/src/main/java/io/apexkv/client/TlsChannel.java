@@ -90,10 +90,14 @@ final class TlsChannel {
     return result.bytesConsumed() > 0;
   }
 
-  /** Encrypts and writes until the socket is full, buffering at most one batch of records. */
+  /**
+   * Encrypts and writes at most one batch of records. A cold JVM needs seconds for a long backlog,
+   * and other connections must not wait for that.
+   */
   void write(ByteBuffer plain) throws IOException {
-    while (flush() && plain.hasRemaining()) {
+    if (flush() && plain.hasRemaining()) {
       encrypt(plain);
+      flush();
     }
   }
 
