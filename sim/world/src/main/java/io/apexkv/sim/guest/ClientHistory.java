@@ -8,8 +8,9 @@ import io.apexkv.kernel.base.Nullable;
  *
  * <p>Begin an operation before you send its first request, and end it at most once. An operation
  * that never ends counts as unknown. Two values are equal if their {@code toString} is; arrays and
- * buffers count by their contents, and sets and maps in any order. Two records of one class also
- * need equal components. {@code null} means that a key has no value, as at first.
+ * buffers count by their contents, and sets and maps in any order. Two records of one class must
+ * also be {@code equals}, or have equal components. {@code null} means that a key has no value, as
+ * at first.
  */
 public interface ClientHistory {
 

@@ -54,12 +54,8 @@ final class ContentHash {
       default ->
           value.getClass().isArray()
               ? ofArray(value)
-              : withoutIdentities(value.toString()).hashCode();
+              : IDENTITY.matcher(value.toString()).replaceAll("").hashCode();
     };
-  }
-
-  static String withoutIdentities(String text) {
-    return IDENTITY.matcher(text).replaceAll("");
   }
 
   private static long ofAll(Collection<?> parts) {

@@ -134,8 +134,8 @@ public final class Simulation<M, G extends Guest<M>> {
   }
 
   /**
-   * Adds a check that must hold after faults and clients have stopped: within 100 timeouts, or 15 s
-   * if that is longer. Several checks are awaited in turn, each for that long.
+   * Adds a check that must hold once after faults and clients have stopped: within 100 timeouts, or
+   * 15 s if that is longer. Several checks are awaited in turn, each for that long.
    *
    * @param holds gets the guests of all nodes, in the order of their ids; it must change nothing
    */

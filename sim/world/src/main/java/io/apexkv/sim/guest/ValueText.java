@@ -4,12 +4,11 @@ import io.apexkv.kernel.base.Nullable;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,8 +19,11 @@ import java.util.stream.Stream;
  */
 final class ValueText {
 
-  /** For each class and text of a record, the components of the first record that had them. */
-  private final Map<List<Object>, String> firstComponents = new HashMap<>();
+  /** By class and text, the first record that had them. */
+  private final Map<String, Record> firstRecords = new TreeMap<>();
+
+  /** The texts of records, by class, own text and hash of the components. */
+  private final Map<String, String> recordTexts = new TreeMap<>();
 
   String of(@Nullable Object value) {
     return switch (value) {
@@ -40,14 +42,19 @@ final class ValueText {
 
   /** A record's own text stands for it, unless it hides a difference from an earlier record. */
   private String ofRecord(Record record) {
-    String components = of(ContentHash.componentsOf(record));
     if (!isPlain(record)) {
-      return record.getClass().getSimpleName() + components;
+      return record.getClass().getSimpleName() + of(ContentHash.componentsOf(record));
     }
-    String text = record.toString();
-    String content = ContentHash.withoutIdentities(components);
-    String first = firstComponents.computeIfAbsent(List.of(record.getClass(), text), _ -> content);
-    return first.equals(content) ? text : text + " " + content;
+    String own = record.toString();
+    String key = record.getClass().getName() + " " + own;
+    String variant = ContentHash.of(record) + " " + key;
+    String text = recordTexts.get(variant);
+    if (text == null) {
+      boolean isLikeFirst = record.equals(firstRecords.computeIfAbsent(key, _ -> record));
+      text = isLikeFirst ? own : own + " " + of(ContentHash.componentsOf(record));
+      recordTexts.put(variant, text);
+    }
+    return text;
   }
 
   /** Whether a value has no array, buffer, set or map, so that its own text shows it. */

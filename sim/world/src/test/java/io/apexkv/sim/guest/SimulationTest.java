@@ -441,8 +441,26 @@ class SimulationTest {
     }
   }
 
+  private record Served(String value, int node) {
+    @Override
+    public String toString() {
+      return value;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Served served && served.value.equals(value);
+    }
+
+    @Override
+    public int hashCode() {
+      return value.hashCode();
+    }
+  }
+
   @Test
   void aRecordsOwnTextHidesNoComponent() {
+    writesAndReads(new Served("a", 1), new Served("a", 2)).replay(CALM);
     writesAndReads(new Titled("a", 1), new Titled("a", 1)).replay(CALM);
     writesAndReads(new Titled("a", 1), "a").replay(CALM);
     var wrong = writesAndReads(List.of(new Titled("a", 1)), List.of(new Titled("a", 2)));
