@@ -49,7 +49,7 @@ final class UnknownProperties implements BeanFactoryPostProcessor {
       System.getLogger(UnknownProperties.class.getName())
           .log(
               Level.WARNING,
-              "The property " + name + " is unknown and has no effect; see docs/guides/spring.md");
+              "The property " + name + " is unknown to ApexKV; see docs/guides/spring.md");
     }
   }
 
@@ -62,7 +62,7 @@ final class UnknownProperties implements BeanFactoryPostProcessor {
     if (!type.isRecord()) {
       return type == List.class
           && path.isParentOf(name)
-          && name.isNumericIndex(path.getNumberOfElements());
+          && name.getLastElement(ConfigurationPropertyName.Form.UNIFORM).matches("\\d+");
     }
     for (RecordComponent field : type.getRecordComponents()) {
       // Names are compared without their dashes.

@@ -60,6 +60,7 @@ class ApexAutoConfigurationTest {
       runner
           .withPropertyValues(
               "apexkv.servers[0]=127.0.0.1:1",
+              "apexkv.servers.1=127.0.0.1:2",
               "apexkv.lockTtl=5s",
               "apexkv.timeout=",
               "apexkv.embedded.start-timeout=1s",
@@ -69,7 +70,7 @@ class ApexAutoConfigurationTest {
     } finally {
       logger.setFilter(null);
     }
-    String rest = " is unknown and has no effect; see docs/guides/spring.md";
+    String rest = " is unknown to ApexKV; see docs/guides/spring.md";
     assertEquals(
         List.of(
             "The property apexkv.cluster-key" + rest,
