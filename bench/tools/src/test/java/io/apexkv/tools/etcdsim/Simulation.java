@@ -43,6 +43,7 @@ final class Simulation {
   final LeaderTimeouts timeouts;
   final long memoryBytes;
   final List<SimulatedEndpoint> endpoints = new ArrayList<>();
+  final HistoryCalls keyspaceCalls;
   final int keyspace;
   final Audit audit;
 
@@ -79,9 +80,9 @@ final class Simulation {
         HistoryCalls.USUAL_GRACE_MILLIS,
         false,
         HistoryCallback.of(created::complete, failure -> check(false, "setup", failure)));
-    HistoryCalls calls = cluster.await(created);
-    keyspace = calls.keyspace();
-    audit = new Audit(this, calls);
+    keyspaceCalls = cluster.await(created);
+    keyspace = keyspaceCalls.keyspace();
+    audit = new Audit(this, keyspaceCalls);
     for (int number = 0; number < ENDPOINTS; number++) {
       endpoints.add(new SimulatedEndpoint(this, number));
     }

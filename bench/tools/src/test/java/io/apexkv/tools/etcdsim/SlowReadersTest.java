@@ -3,7 +3,11 @@ package io.apexkv.tools.etcdsim;
 import static io.apexkv.tools.etcdsim.Simulation.ROOT;
 import static io.apexkv.tools.etcdsim.Simulation.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import io.apexkv.client.history.HistoryCallback;
+import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -16,6 +20,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +67,28 @@ class SlowReadersTest {
     assertEquals(
         code == Status.Code.OK ? List.of(KEYS) : List.of(),
         replies.stream().map(RangeResponse::getKvsCount).toList());
+  }
+
+  @Test
+  void aRangeHoldsNoOlderHistoryThanItReads() {
+    sim.ask(KVGrpc.getDeleteRangeMethod(), DELETION.toBuilder().setRangeEnd(bytes("a2")).build());
+    long last = sim.ask(KVGrpc.getPutMethod(), Watchers.put("z", "")).getHeader().getRevision();
+    var call = endpoint.call(KVGrpc.getRangeMethod(), ROOT, RANGE);
+    call.stall(60_000);
+    sim.run(1_000);
+    long before = usedBytes();
+    sim.ask(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(last).build());
+    sim.run(15_000);
+
+    assertTrue(call.isOpen());
+    assertTrue(usedBytes() < before - 400_000, usedBytes() + " of " + before);
+  }
+
+  private long usedBytes() {
+    CompletableFuture<HistoryStatus> status = new CompletableFuture<>();
+    sim.keyspaceCalls.status(
+        HistoryCallback.of(status::complete, failure -> fail(failure.message())));
+    return sim.cluster.await(status).bytes();
   }
 
   @Test

@@ -23,6 +23,14 @@ public record PinnedRange(RangeQuery query, long revision, int position) {
     return new PinnedRange(query, result.revision(), position);
   }
 
+  /** The highest revision to which the history may be collected while this pinned read runs. */
+  public long oldestNeeded() {
+    if (query.revision() != 0) {
+      return query.revision();
+    }
+    return position == RevisionClause.WHOLE ? revision : revision - 1;
+  }
+
   /** Another query of the same state. */
   public PinnedRange with(RangeQuery newQuery) {
     return new PinnedRange(newQuery, revision, position);

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Iterators;
+import com.google.common.collect.ImmutableList;
 import com.google.protobuf.util.JsonFormat;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.service.ProtocolExtensions;
@@ -139,7 +139,7 @@ class LargeRepliesTest {
     try (RawEtcd stalled = new RawEtcd(small.url())) {
       assertTrue(download(stalled).next().getRemainingBytes() > 8 << 20);
 
-      assertEquals(0, Iterators.getLast(download(client)).getRemainingBytes());
+      assertEquals(0, ImmutableList.copyOf(download(client)).getLast().getRemainingBytes());
     }
   }
 

@@ -77,6 +77,10 @@ final class PagedReply {
             lists.forEach(list -> list.take(list.buffered, list.owner::mergeFrom));
             answer.run();
           } else {
+            lists.stream()
+                .mapToLong(list -> list.range.oldestNeeded())
+                .min()
+                .ifPresent(call::holdHistory);
             totalBytes = plan(reply);
             frames.add(ReplyParts::close);
             call.requireSendable(totalBytes);

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * etcd's Snapshot RPC. A bbolt file is not written front to back, so a worker thread builds it in
- * the temporary directory and then streams it. Snapshots run one at a time, to bound that space.
- * Without a leader it reads one replica, like a serializable read.
+ * the temporary directory and then streams it. To bound that space, it builds one at a time, and
+ * only a few wait for their clients. Without a leader it reads one replica, like a serializable
+ * read.
  */
 final class SnapshotService {
 
@@ -32,6 +33,9 @@ final class SnapshotService {
   /** A client that reads nothing for this long is aborted, to free the file. */
   private static final int STALL_SECONDS = 60;
 
+  private static final int MAX_FILES = 4;
+
+  private final Semaphore files = new Semaphore(MAX_FILES);
   private final Executor worker;
   private final ClusterAccess link;
   private final ServiceContext served;
@@ -93,11 +97,13 @@ final class SnapshotService {
     }
 
     void run() {
+      files.acquireUninterruptibly();
       try {
         requireActive();
         call.later(call::holdHistory);
         write(Files.createTempFile("apex-snapshot-", ".part"));
       } catch (IOException | RuntimeException failed) {
+        files.release();
         fail(failed);
       }
     }
@@ -131,6 +137,8 @@ final class SnapshotService {
         call.later(() -> call.end(Status.OK));
       } catch (IOException | RuntimeException failed) {
         fail(failed);
+      } finally {
+        files.release();
       }
     }
 
