@@ -69,7 +69,10 @@ public final class Membership {
     levels.recovered(
         wal.notes().mapCommitIndex() > 0
             || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
-    users.recovered(wal.notes().mapCommitIndex(), wal.notes().isAccessRestricted());
+    users.recovered(
+        wal.notes().mapCommitIndex(),
+        wal.notes().isAccessRestricted(),
+        wal.notes().isAccessKnownOpen());
     updateGossip();
     gossip.begin(nowNanos, bootCounter);
   }

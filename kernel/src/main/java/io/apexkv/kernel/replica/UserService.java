@@ -64,6 +64,9 @@ public final class UserService {
   /** Whether anonymous clients were restricted at that index. */
   private boolean wasRestricted;
 
+  /** Whether they could certainly do everything, so that the loss of the table exposes nothing. */
+  private boolean wasOpen;
+
   /** Whether the last table has a newer format than this program can read. */
   private boolean isUnreadable;
 
@@ -121,11 +124,12 @@ public final class UserService {
   }
 
   /** The log is read. The arguments are from the superblock. */
-  public void recovered(long mapCommitIndex, boolean isAccessRestricted) {
+  public void recovered(long mapCommitIndex, boolean isAccessRestricted, boolean isAccessOpen) {
     isRecovered = true;
     isBehind = isAwaited || mapCommitIndex > 0;
     savedIndex = mapCommitIndex;
     wasRestricted = isAccessRestricted;
+    wasOpen = isAccessOpen;
     catchUpDeadlineNanos = clock.nowNanos() + catchUpTimeoutNanos;
   }
 
@@ -137,7 +141,7 @@ public final class UserService {
 
   /** Whether the table is gone, or is from before anonymous clients were restricted. */
   private boolean isLost() {
-    return version == 0 || (wasRestricted && version <= savedIndex && !isRestricted);
+    return version == 0 ? !wasOpen : wasRestricted && version <= savedIndex && !isRestricted;
   }
 
   /** Whether the users may have changed while this node was down, and it still waits to learn. */
@@ -147,6 +151,9 @@ public final class UserService {
 
   /** Reads the table again, if entries were applied or a snapshot was loaded. */
   public void refresh() {
+    if (isAwaited && wasOpen && clock.nowNanos() >= catchUpDeadlineNanos) {
+      isAwaited = false; // even if group 0 is corrupt
+    }
     GroupService source = groups.find(ClusterMap.GROUP);
     if (source == null || source.raft().view().isLoading()) {
       return;

@@ -35,9 +35,9 @@ record PeerPortMonitor(ClusterLink link, AuthState node) {
   }
 
   /**
-   * Also stores the table once if nobody has: only a node that has a table waits for newer ones
-   * after a restart, and the port may be closed while it is down. The next check repeats a change
-   * that has failed.
+   * Also stores the table if nobody has: only a node that has a table waits for newer ones after a
+   * restart, and the port may be closed while it is down. The next check repeats a change that has
+   * failed.
    */
   private void closeIfDue() {
     int keyspace = link.keyspace();
@@ -53,7 +53,7 @@ record PeerPortMonitor(ClusterLink link, AuthState node) {
                 Runnable::run)
             .join();
       } catch (CompletionException refused) {
-        LOG.warn("can't close the peer port: {}", refused.getMessage());
+        LOG.warn("can't store the state of the peer port: {}", refused.getMessage());
       }
     }
   }

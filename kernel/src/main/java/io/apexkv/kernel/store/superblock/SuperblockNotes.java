@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.superblock;
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
@@ -133,6 +134,16 @@ public final class SuperblockNotes {
 
   public boolean isAccessRestricted() {
     return store.current().has(Superblock.ACCESS_RESTRICTED);
+  }
+
+  /**
+   * Whether the absence of that flag proves that anonymous clients could do everything. Releases
+   * clear the flag, and a restore does not set it.
+   */
+  public boolean isAccessKnownOpen() {
+    return !isAccessRestricted()
+        && allows(FeatureGate.DISK_FORMAT_7)
+        && !store.current().wasRestored(ClusterMap.GROUP);
   }
 
   /** Saves whether anonymous clients are restricted, so that no lost entry can open this node. */

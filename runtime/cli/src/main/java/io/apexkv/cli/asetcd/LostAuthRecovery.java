@@ -15,6 +15,7 @@ import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -49,13 +50,19 @@ record LostAuthRecovery(String node, String keyspace) {
 
   private void recover() throws IOException {
     UserClient users = new UserClient(List.of(node));
-    if (!users.newest().table().users().getFirst().roles().isEmpty()) {
+    UserTable found = users.newest().table();
+    if (!found.users().getFirst().roles().isEmpty()) {
       return;
+    }
+    if (found.users().stream().anyMatch(user -> user.roles().contains(UserTable.ADMIN.name()))) {
+      throw new UserMistake(
+          "the user 'default' has no permissions, so this member needs peer TLS.",
+          "Start it with https peer URLs and its peer certificate.");
     }
     int level =
         new MapClient(List.of(node), TIMEOUT).await("read the cluster map", _ -> true).level();
     try (ApexClient client = NodeConnector.client(List.of(node)).timeout(TIMEOUT).build()) {
-      Optional<Integer> id = EtcdCopier.find(client::submit, keyspace).map(HistoryName::id);
+      Optional<Integer> id = served(EtcdCopier.list(client::submit));
       var _ = users.change(table -> protect(table, id, level));
       LOG.warn(
           id.isEmpty()
@@ -65,7 +72,14 @@ record LostAuthRecovery(String node, String keyspace) {
     }
   }
 
-  static UserTable protect(UserTable lost, Optional<Integer> keyspace, int level) {
+  /** A refound renames a keyspace whose metadata is lost. */
+  private Optional<Integer> served(List<HistoryName> all) {
+    return all.stream()
+        .max(Comparator.comparing(each -> each.name().equals(keyspace)))
+        .map(HistoryName::id);
+  }
+
+  private static UserTable protect(UserTable lost, Optional<Integer> keyspace, int level) {
     UserTable open = lost.with(lost.users().getFirst().withRoles(List.of(UserTable.ADMIN.name())));
     return keyspace
         .map(id -> ClosedPort.follow(EtcdAuth.of(open, id).enabled().applyTo(open, id), id, level))

@@ -486,13 +486,7 @@ class EtcdRunbookTest {
     enableAuth(sole);
     sole.awaitCtl(ROOT + "put later v");
     sole.close();
-    try (var segments = Files.newDirectoryStream(sole.data.resolve("apexkv"), "wal-*1")) {
-      Path log = segments.iterator().next();
-      byte[] bytes = Files.readAllBytes(log);
-      String text = new String(bytes, StandardCharsets.ISO_8859_1);
-      bytes[losesAll ? text.indexOf("reader") : text.lastIndexOf("reader")]++; // in each table
-      Files.write(log, bytes);
-    }
+    corruptUsers(sole, losesAll);
     if (losesAll) {
       Files.writeString(sole.data.resolve("reset-root-password"), "top");
     }
@@ -503,6 +497,33 @@ class EtcdRunbookTest {
     assertTrue(sole.log().contains("changes of users were lost"), sole.log());
     assertEquals(1, sole.tryCtl(GET + "secret").exitCode());
     assertPeerPortIsClosed(sole);
+  }
+
+  @Test
+  void aForcedMemberThatNeverHadUsersRequiresNoLogin() throws Exception {
+    RunbookMember sole = members(null, "a").getFirst();
+    sole.start(sole.initialFlags(List.of(sole)));
+    sole.awaitCtl("put k v");
+    Deployment.await(() -> usersVersion(sole) > 0);
+    sole.awaitCtl("put later v");
+    sole.close();
+    corruptUsers(sole, true);
+
+    sole.start(sole.initialFlags(List.of(sole)), "--force-new-cluster");
+
+    sole.awaitCtl("put k again");
+    assertTrue(sole.log().contains("a cluster of its own"), sole.log());
+  }
+
+  /** Corrupts the first or the last user table in the log. Each has the role reader. */
+  private static void corruptUsers(RunbookMember member, boolean isFirst) throws IOException {
+    try (var segments = Files.newDirectoryStream(member.data.resolve("apexkv"), "wal-*1")) {
+      Path log = segments.iterator().next();
+      byte[] bytes = Files.readAllBytes(log);
+      String text = new String(bytes, StandardCharsets.ISO_8859_1);
+      bytes[isFirst ? text.indexOf("reader") : text.lastIndexOf("reader")]++;
+      Files.write(log, bytes);
+    }
   }
 
   private static long usersVersion(RunbookMember member) {

@@ -120,6 +120,20 @@ class ClosedPortTest {
     assertEquals(closed.permissionsOf(Principal.UNKNOWN), anonymous.permissions());
   }
 
+  @Test
+  void aMemberIsTrustedOnlyDuringARecovery() {
+    AuthState node = new AuthState(Audit.NONE);
+    node.update(UserTable.OPEN.withDefaultOff(), true, KeyspaceTable.NONE);
+    node.setTrustsMembers(true);
+    AuthContext member = caller(node, "127.0.0.1");
+    member.becomeMember();
+    assertEquals(Permissions.ALL, member.permissions());
+    assertTrue(caller(node, "127.0.0.1").mustAuthenticate());
+
+    node.setTrustsMembers(false);
+    assertTrue(member.mustAuthenticate());
+  }
+
   private static Permissions logIn(UserTable table, String address, String name, String password) {
     AuthContext caller = caller(table, address);
     assertNull(caller.logIn(name, password).finish());

@@ -91,6 +91,11 @@ public final class EtcdCopier {
     }
   }
 
+  /** Lists the history keyspaces. */
+  public static List<HistoryName> list(HistorySender cluster) throws IOException {
+    return BlockingKeyspace.await(then -> HistoryCalls.list(cluster, then));
+  }
+
   /** Looks up a history keyspace, also one that an import fills. */
   public static Optional<HistoryName> find(HistorySender cluster, String keyspace)
       throws IOException {

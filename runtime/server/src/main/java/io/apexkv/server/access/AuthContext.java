@@ -63,6 +63,9 @@ public final class AuthContext {
   private Login login;
   private @Nullable Login announced;
 
+  /** Whether a member's login counts as a server's; see {@link AuthState#trustsMembers}. */
+  private boolean isTrustedMember;
+
   // The permissions, cached for this user snapshot and the current login.
   private @Nullable UserSnapshot seen;
   private @Nullable Permissions permissions;
@@ -80,6 +83,11 @@ public final class AuthContext {
   /** The client's permissions; null until the node has loaded its users. */
   @SuppressWarnings("ReferenceEquality")
   public @Nullable Permissions permissions() {
+    if (isTrustedMember && !logins.trustsMembers()) {
+      isTrustedMember = false;
+      logOut();
+      becomeMember();
+    }
     if (logins.awaitsUsers() && isAnonymous() && !principal(false).isMember()) {
       return Permissions.NONE;
     }
@@ -165,8 +173,9 @@ public final class AuthContext {
   /** Makes an anonymous client a {@link Principal#MEMBER}. Like a peer, it proves nothing. */
   public void becomeMember() {
     if (login.user() == Principal.DEFAULT_USER) {
+      isTrustedMember = logins.trustsMembers();
       become(
-          logins.trustsMembers()
+          isTrustedMember
               ? new Login(Principal.SERVER, 0, login.caller())
               : new Login(Principal.DEFAULT_USER, Principal.MEMBER.secret(), login.caller()));
     }
