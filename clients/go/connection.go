@@ -13,6 +13,12 @@ import (
 	"time"
 )
 
+const (
+	busyRequests      = 8                      // a connection is busy with this many in flight
+	busyAge           = 100 * time.Millisecond // or with an older request than this
+	minBytesPerSecond = 64 << 10               // slower watch frames do not keep an unanswered request's connection open
+)
+
 // A connection is one socket to a node. One goroutine writes it and another reads it, so no sender ever waits.
 //
 // It fails if it leaves a request unanswered for too long. So every sending ends: with an answer, or with the connection.
@@ -33,6 +39,7 @@ type connection struct {
 	exchanges map[uint32]*exchange // by sequence
 	awaited   list.List            // the exchanges that have no answer yet, the oldest first
 	silence   *time.Timer          // for the oldest of them
+	overdueAt time.Time            // when silence fires
 }
 
 // An exchange is a request whose answers are awaited.
@@ -106,6 +113,9 @@ func (n *connection) read(socket net.Conn) error {
 func (n *connection) exchangeOf(a *answer) *exchange {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if a.isFurther {
+		n.extendOldest(len(a.data))
+	}
 	e := n.exchanges[a.sequence]
 	switch {
 	case e == nil:
@@ -143,7 +153,20 @@ func (n *connection) timeOldest() {
 		patience -= time.Since(oldest.sentAt)
 	default:
 	}
+	n.overdueAt = time.Now().Add(patience)
 	n.silence = time.AfterFunc(patience, func() { n.fail(errors.New("it left a request unanswered for too long")) })
+}
+
+// extendOldest gives the oldest request more time, even if it has ended: its answer may be queued behind a watch frame.
+func (n *connection) extendOldest(payloadBytes int) {
+	if n.awaited.Len() == 0 {
+		return
+	}
+	n.overdueAt = n.overdueAt.Add(time.Duration(payloadBytes) * time.Second / minBytesPerSecond)
+	if limit := time.Now().Add(n.awaited.Front().Value.(*exchange).patience); n.overdueAt.After(limit) {
+		n.overdueAt = limit
+	}
+	n.silence.Reset(time.Until(n.overdueAt))
 }
 
 // send returns the sequence of the frame, or 0 if the connection had failed and nothing was sent.
@@ -198,11 +221,14 @@ func (n *connection) forget(sequence uint32) {
 	}
 }
 
-// isBusy says whether a request is in flight.
+// isBusy says whether a renewal could queue here: behind many requests, a slow request, or a watch backlog.
 func (n *connection) isBusy() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.awaited.Len() > 0
+	oldest := n.awaited.Front()
+	isSlow := oldest != nil && time.Since(oldest.Value.(*exchange).sentAt) > busyAge
+	hasWatches := len(n.exchanges) > n.awaited.Len() // only a watch stays after its first answer
+	return n.awaited.Len() >= busyRequests || isSlow || hasWatches
 }
 
 // await says whether the connection became ready.

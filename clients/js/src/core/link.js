@@ -10,6 +10,9 @@ const { Command, Answer, Flag, MalformedFrame, ByteQueue, frame, takeFrame } = r
 const PROBE_MILLIS = 1000; // how often to look whether an address answers that never did
 const REFUSED_BACKOFF_FACTOR = 8; // after a refused login; the result stays below the default timeout
 const REFUSALS_OF_LOCKOUT = 6; // fewer may come from a node that has not applied a new secret yet
+const BUSY_SENDINGS = 8; // a link is busy with this many in flight
+const BUSY_MILLIS = 100; // or with an older sending than this
+const MIN_BYTES_PER_SECOND = 64 << 10; // slower watch frames do not keep an unanswered sending's connection open
 const FAREWELL_MILLIS = 1000; // how long a closed client waits for the node to close its side
 
 /**
@@ -26,7 +29,7 @@ const FAREWELL_MILLIS = 1000; // how long a closed client waits for the node to 
  *     answered(answer)     may throw MalformedFrame, which closes the connection
  *     lost(why, wasSent)   no answer will come
  *
- * While other sendings are in flight, a renewal takes the link's *bypass*: a second link to the same address. It connects
+ * While the link is busy, a renewal takes the link's *bypass*: a second link to the same address. It connects
  * at its first use and closes with the main connection. If it can't be opened, the main connection takes its renewals.
  */
 class Link {
@@ -62,7 +65,7 @@ class Link {
   /** @type {Link | null} Set if this link is a bypass. */
   #main = null;
   #waiting = new Set(); // until it is open
-  #inFlight = new Map(); // by sequence, the oldest first: { sending, due }
+  #inFlight = new Map(); // by sequence, the oldest first: { sending, sentAt, due }
   #sequence = 0;
   #silence = new Timer({ keepsAlive: false });
   #probedAt = -Infinity;
@@ -93,9 +96,16 @@ class Link {
       this.connect();
       return;
     }
-    const mustBypass = sending.isRenewal && this.#inFlight.size > 0 && this.#main === null;
+    const mustBypass = sending.isRenewal && this.#main === null && this.#isBusy();
     if (mustBypass && (this.#bypass ??= this.#newBypass()).isUsable) this.#bypass.send(sending);
     else this.#transmit(sending);
+  }
+
+  /** Whether a renewal could queue here: behind many sendings, a slow sending, or a watch backlog. */
+  #isBusy() {
+    const [oldest] = this.#inFlight.values();
+    const isSlow = oldest !== undefined && now() - oldest.sentAt > BUSY_MILLIS;
+    return this.#inFlight.size >= BUSY_SENDINGS || isSlow || this.followers.size > 0;
   }
 
   /** A bypass takes no part in roll calls, and its failure says nothing about the node. */
@@ -238,7 +248,8 @@ class Link {
 
   #transmit(sending) {
     const sequence = this.#nextSequence();
-    this.#inFlight.set(sequence, { sending, due: now() + sending.patienceMillis });
+    const sentAt = now();
+    this.#inFlight.set(sequence, { sending, sentAt, due: sentAt + sending.patienceMillis });
     if (!this.#silence.isSet) this.#checkSilence();
     this.#write(sending.frame(sequence));
   }
@@ -260,7 +271,7 @@ class Link {
     // If the process was busy, the answer may have come meanwhile. Sockets are read before setImmediate runs.
     this.#silence.set(due, () =>
       setImmediate(() => {
-        if (!this.#inFlight.has(sequence)) this.#checkSilence();
+        if (!this.#inFlight.has(sequence) || this.#inFlight.get(sequence).due > now()) this.#checkSilence();
         else this.fail(this.isOpen ? 'it left a request unanswered for too long' : 'it could not be connected in time');
       }),
     );
@@ -281,11 +292,20 @@ class Link {
     if (answer.code === Answer.ERROR && answer.sequence === 0) {
       this.fail(answer.payload.text()); // why the node closes the connection
     } else if (answer.isFurther) {
+      this.#extendOldest(answer.payloadBytes);
       this.followers.get(answer.sequence)?.further(answer);
     } else {
       this.#inFlight.get(answer.sequence)?.sending.answered(answer);
       this.#settle(answer.sequence); // not before: after a malformed answer, the sending is lost
     }
+  }
+
+  /** The oldest sending's answer may be queued behind a watch frame, so it gets more time, even if it has ended. */
+  #extendOldest(payloadBytes) {
+    const [oldest] = this.#inFlight.values();
+    if (oldest === undefined) return;
+    const transferMillis = (1000 * payloadBytes) / MIN_BYTES_PER_SECOND;
+    oldest.due = Math.min(oldest.due + transferMillis, now() + oldest.sending.patienceMillis);
   }
 
   /** The next sending may only have waited behind the oldest, so its patience begins now, unless it has ended. */

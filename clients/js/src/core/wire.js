@@ -186,6 +186,7 @@ function takeFrame(queue) {
       isFurther: (bytes[5] & Flag.FURTHER) !== 0,
       sender: bytes.readUInt16BE(6),
       sequence: bytes.readUInt32BE(12),
+      payloadBytes: bytes.length - HEADER_BYTES,
       payload: new Reader(bytes.subarray(HEADER_BYTES)),
     }
   );

@@ -1,6 +1,6 @@
 """The core's connections. Each begins with DESCRIBE, and carries requests only if the right cluster answers.
 
-While other calls are in flight on a link, a renewal takes the link's *bypass*: a second link to the same address. It
+While a link is busy, a renewal takes the link's *bypass*: a second link to the same address. It
 connects at its first use and closes with the main connection. If it can't be opened, the main connection takes its
 renewals. A bypass takes no part in roll calls, and its failure says nothing about the node.
 """
@@ -98,6 +98,8 @@ class Links:
         if link is None:
             return
         link.failures = 0
+        if answer.flags & wire.FLAG_FURTHER:
+            link.extend_deadlines(len(answer.payload), self._timers.now)
         try:
             if answer.sequence in link.by_sequence:
                 link.by_sequence[answer.sequence].answered(answer)
@@ -128,7 +130,7 @@ class Links:
     # What the core asks for.
 
     def send(self, link: Link, call: Call) -> None:
-        if call.is_renewal and link.connected and link.in_flight and link.main is None:
+        if call.is_renewal and link.connected and link.main is None and link.is_busy(self._timers.now):
             link.bypass = link.bypass or Link(link.address, main=link)
             if link.bypass.is_usable(self._timers.now):
                 link = link.bypass

@@ -14,6 +14,11 @@ if TYPE_CHECKING:
 
 NEVER = float("inf")
 
+#: A link is busy with this many calls in flight, or with an older call than this.
+BUSY_CALLS = 8
+BUSY_SECONDS = 0.1
+#: Watch frames that arrive more slowly do not keep an unanswered call's connection open.
+MIN_BYTES_PER_SECOND = 64 << 10
 #: The smallest congestion window of a session.
 MIN_LIMIT = 64
 
@@ -168,6 +173,8 @@ class Link:
         self.refusal = ""  # its last message
         self.rests_until = -NEVER
         self.probed_at = -NEVER
+        self.backlog_seconds = 0.0  # the transfer time of all watch frames so far; a stream times its own requests
+        self.watch_frame_at = -NEVER  # when the last watch frame came
         self.waiting: List[Call] = []  # until it is connected
         self.in_flight: Dict[int, Call] = {}  # by sequence, the oldest first; ended ones too
         self.streams: Dict[Stream, None] = {}  # that use it, or wait until it is connected
@@ -186,6 +193,21 @@ class Link:
         if was_oldest and oldest is not None and not oldest.ended:
             oldest.due = now + oldest.patience
         return answered
+
+    def extend_deadlines(self, payload_bytes: int, now: float) -> None:
+        """The oldest call's answer may be queued behind a watch frame, so it gets more time, even if it has ended."""
+        transfer_seconds = payload_bytes / MIN_BYTES_PER_SECOND
+        self.backlog_seconds += transfer_seconds
+        self.watch_frame_at = now
+        oldest = next(iter(self.in_flight.values()), None)
+        if oldest is not None:
+            oldest.due = min(oldest.due + transfer_seconds, now + oldest.patience)
+
+    def is_busy(self, now: float) -> bool:
+        """Whether a renewal could queue here: behind many calls, a slow call, or a watch backlog."""
+        sent_at = next((call.sent_at for call in self.in_flight.values()), None)
+        is_slow = sent_at is not None and now - sent_at > BUSY_SECONDS
+        return len(self.in_flight) >= BUSY_CALLS or is_slow or bool(self.streams)
 
     def is_usable(self, now: float) -> bool:
         return self.connection is not None or self.rests_until <= now

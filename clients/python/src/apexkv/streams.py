@@ -120,6 +120,8 @@ class Visit:
         self.sequence = 0  # of the WATCH; 0 until the link is connected
         self.asked = 0  # the sequence of the one request that has no answer yet, or 0
         self.is_taken = False
+        self.due = 0.0  # the deadline of the unanswered request
+        self.backlog_seconds = 0.0  # the link's, as far as ``due`` includes them
         self.credit = 0  # bytes
         self.repeats = 0  # changes of the first version that came from an earlier node
         self.unread = bytearray()  # the beginning of a change
@@ -148,11 +150,24 @@ class Stream:
     def _wake(self) -> None:
         """A pause is over, or the patience with a node."""
         if self._visit is not None:
-            self._core.links.close(self._visit.link, "it left a request unanswered for too long")
+            self._extend_or_close(self._visit)
         elif self.place is None:
             read_index(self._core, self.group, self._told_now)
         else:
             self._try_next_node()
+
+    def _extend_or_close(self, at: Visit) -> None:
+        """The answer may be queued behind watch frames: see ``Link.extend_deadlines``."""
+        limit = at.link.watch_frame_at + self._core.settings.attempt_timeout
+        due = min(at.due + (at.link.backlog_seconds - at.backlog_seconds), limit)
+        if due > self._core.timers.now:
+            self._await_answer(at, due)
+        else:
+            self._core.links.close(at.link, "it left a request unanswered for too long")
+
+    def _await_answer(self, at: Visit, due: float) -> None:
+        at.due, at.backlog_seconds = due, at.link.backlog_seconds
+        self._wake_at(due)
 
     def _told_now(self, index: Optional[int]) -> None:
         if index is None:
@@ -220,7 +235,7 @@ class Stream:
     def _ask(self, at: Visit, command: int, payload: bytes) -> None:
         at.asked = self._core.links.send_frame(at.link, command, payload)
         at.link.by_sequence[at.asked] = self
-        self._wake_at(self._core.timers.now + self._core.settings.attempt_timeout)
+        self._await_answer(at, self._core.timers.now + self._core.settings.attempt_timeout)
 
     def renew_credit(self) -> None:
         """Gives its node more credit, if half of the window is free."""

@@ -3,7 +3,7 @@
 //! A connection that leaves a request unanswered for too long is closed. So each sending ends, by an answer or with its
 //! connection.
 //!
-//! While other calls are in flight on a link, a renewal takes the link's *bypass*: a second link to the same address. It
+//! While a link is busy, a renewal takes the link's *bypass*: a second link to the same address. It
 //! connects at its first use and closes with the main connection. If it cannot be opened, the main connection takes its
 //! renewals. A bypass takes no part in routing or roll calls, and its failure says nothing about the node.
 
@@ -24,6 +24,11 @@ const PROBE_TIME: Duration = Duration::from_secs(5);
 const REFUSED_BACKOFF_FACTOR: u32 = 8;
 /// Fewer refusals may come from a node that has not applied a new secret yet.
 const REFUSALS_OF_LOCKOUT: u32 = 6;
+/// A link is busy with this many calls in flight, or with an older call than this.
+const BUSY_CALLS: usize = 8;
+const BUSY_TIME: Duration = Duration::from_millis(100);
+/// Watch frames that arrive more slowly do not keep an unanswered call's connection open.
+const MIN_BYTES_PER_SECOND: u32 = 64 << 10;
 
 /// One node's address, and the connection to it if there is one.
 #[derive(Default)]
@@ -65,6 +70,7 @@ pub struct Link {
 struct Sending {
     sequence: u32,
     call: u64,
+    sent_at: Instant,
     patience: Duration,
     overdue_at: Instant,
 }
@@ -86,6 +92,20 @@ impl Link {
     /// Whether requests for it should go through another node.
     pub fn is_out_of_reach(&self) -> bool {
         !self.is_trusted || (self.failures > 0 && !self.has_answered)
+    }
+
+    /// Whether a renewal could queue here: behind many calls, a slow call, or a watch backlog.
+    fn is_busy(&self, now: Instant) -> bool {
+        let is_slow = self.in_flight.front().map_or(false, |oldest| now > oldest.sent_at + BUSY_TIME);
+        self.in_flight.len() >= BUSY_CALLS || is_slow || !self.streams.is_empty()
+    }
+
+    /// The oldest call's answer may be queued behind a watch frame, so it gets more time, even if it has ended.
+    fn extend_oldest(&mut self, payload_bytes: usize, now: Instant) {
+        if let Some(oldest) = self.in_flight.front_mut() {
+            let transfer_time = Duration::from_secs(payload_bytes as u64) / MIN_BYTES_PER_SECOND;
+            oldest.overdue_at = (oldest.overdue_at + transfer_time).min(now + oldest.patience);
+        }
     }
 
     /// Sends a request whose answer nobody waits for, if the link is open.
@@ -136,7 +156,7 @@ impl Core {
     fn bypass(&mut self, link: usize, id: u64) -> Option<usize> {
         let links = &mut self.topology.links;
         let main = &links[link];
-        if !main.is_open || main.in_flight.is_empty() || !self.calls.get(&id)?.request.is_renewal {
+        if !main.is_open || !self.calls.get(&id)?.request.is_renewal || !main.is_busy(self.now) {
             return None;
         }
         if main.bypass.is_none() {
@@ -221,13 +241,16 @@ impl Core {
         if to.in_flight.is_empty() {
             self.timers.set(Timer::Silence(link), overdue_at);
         }
-        to.in_flight.push_back(Sending { sequence, call: id, patience, overdue_at });
+        to.in_flight.push_back(Sending { sequence, call: id, sent_at: self.now, patience, overdue_at });
     }
 
     pub(super) fn received(&mut self, connection: u64, answer: &Answer) {
         if let Some(link) = self.link_of(connection) {
             self.topology.links[link].failures = 0;
             self.topology.links[link].refusals = 0;
+            if answer.is_further {
+                self.topology.links[link].extend_oldest(answer.payload.len(), self.now);
+            }
             let id = if answer.is_further { None } else { self.take_call(link, answer) };
             let fits = match id.filter(|id| self.calls.contains_key(id)) {
                 Some(id) => {

@@ -51,7 +51,10 @@ final class Call {
 
   long firstSentNanos = Long.MAX_VALUE;
 
-  /** From when its attempt is timed: see {@link NodeLink#takeAnswered}. */
+  /**
+   * From when its attempt is timed: see {@link NodeLink#takeAnswered} and {@link
+   * NodeLink#extendDeadlines}.
+   */
   long patientSinceNanos;
 
   /**

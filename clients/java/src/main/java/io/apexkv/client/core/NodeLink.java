@@ -17,6 +17,9 @@ final class NodeLink {
   /** Long enough for the other nodes to notice that a leader has died. */
   private static final long PARTITIONED_NANOS = 3_000_000_000L;
 
+  /** Watch frames that arrive more slowly do not keep an unanswered call's connection open. */
+  private static final long MIN_BYTES_PER_SECOND = 64 << 10;
+
   final int id;
   final String address;
 
@@ -43,6 +46,12 @@ final class NodeLink {
 
   /** While it {@link #isSilent}: when the other nodes were last asked who leads. */
   long doubtedNanos = Long.MIN_VALUE;
+
+  /** The transfer time of all watch frames so far. A {@link WatchStream} times its own requests. */
+  long backlogNanos;
+
+  /** When the last watch frame came. */
+  long watchFrameNanos = Long.MIN_VALUE;
 
   /** Not to be probed before. */
   long probeAtNanos = Long.MIN_VALUE;
@@ -130,6 +139,20 @@ final class NodeLink {
       }
     }
     return answered;
+  }
+
+  /**
+   * The oldest call's answer may be queued behind a watch frame. Extends its deadline by the
+   * frame's transfer time, to at most a full attempt from now, even if the call has ended.
+   */
+  void extendDeadlines(int payloadBytes, long nowNanos) {
+    long transferNanos = payloadBytes * 1_000_000_000L / MIN_BYTES_PER_SECOND;
+    backlogNanos += transferNanos;
+    watchFrameNanos = nowNanos;
+    if (!inFlight.isEmpty()) {
+      Call oldest = inFlight.valueAt(inFlight.first());
+      oldest.patientSinceNanos = Math.min(oldest.patientSinceNanos + transferNanos, nowNanos);
+    }
   }
 
   boolean carries(Call call) {

@@ -15,7 +15,7 @@ import java.util.List;
  * <p>A connection that leaves a request unanswered for too long is closed, so that every call has
  * at most one sending under way and every sending ends: by an answer, or with its connection.
  *
- * <p>While other calls are in flight on a link, a renewal takes the link's <em>bypass</em>: a
+ * <p>While a link {@linkplain #isBusy is busy}, a renewal takes the link's <em>bypass</em>: a
  * second link to the same address. It connects at its first use and closes with the main
  * connection. If it can't be opened, the main connection takes its renewals. No other class sees a
  * bypass: its answers count as the main link's, and its failure says nothing about the node.
@@ -43,6 +43,11 @@ final class NodeLinks {
 
   /** Fewer refusals may come from a node that has not applied a new secret yet. */
   private static final int REFUSALS_OF_LOCKOUT = 6;
+
+  /** A link is busy with this many calls in flight, or with an older call than this. */
+  private static final int BUSY_CALLS = 8;
+
+  private static final long BUSY_NANOS = 100_000_000L;
 
   /** Told what becomes of calls. */
   interface Owner {
@@ -78,6 +83,9 @@ final class NodeLinks {
 
     /** A connection was lost or could not be made. */
     void down(NodeLink link);
+
+    /** Whether a link carries a watch. */
+    boolean hasWatchOn(NodeLink link);
 
     /** A seed is of another cluster now. */
     void otherCluster();
@@ -228,12 +236,20 @@ final class NodeLinks {
       connect(link, nowNanos);
     } else if (call.request.isRenewal()
         && link.main == null
-        && !link.inFlight.isEmpty()
+        && isBusy(link, nowNanos)
         && bypassOf(link).isUsable(nowNanos)) {
       send(bypassOf(link), call, nowNanos);
     } else {
       transmit(link, call, nowNanos);
     }
+  }
+
+  /** Whether a renewal could queue there: behind many calls, a slow call, or a watch backlog. */
+  private boolean isBusy(NodeLink link, long nowNanos) {
+    LongMap<Call> calls = link.inFlight;
+    return calls.size() >= BUSY_CALLS
+        || (!calls.isEmpty() && nowNanos - calls.valueAt(calls.first()).sentNanos > BUSY_NANOS)
+        || (listener != null && listener.hasWatchOn(link));
   }
 
   private static NodeLink bypassOf(NodeLink link) {
@@ -344,6 +360,9 @@ final class NodeLinks {
     link.heardNanos = nowNanos;
     long sequence = Integer.toUnsignedLong(ClientFrame.sequence(buffer, offset));
     boolean isFurther = (ClientFrame.flags(buffer, offset) & ClientFrame.FLAG_FURTHER) != 0;
+    if (isFurther) {
+      link.extendDeadlines(length - ClientFrame.HEADER_BYTES, nowNanos);
+    }
     Call call = isFurther ? null : link.takeAnswered(sequence, nowNanos);
     if (call == null) {
       if (listener != null && link.main == null && !listener.frame(link, buffer, offset, length)) {

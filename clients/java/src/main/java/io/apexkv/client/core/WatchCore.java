@@ -253,6 +253,16 @@ public final class WatchCore {
     }
 
     @Override
+    public boolean hasWatchOn(NodeLink link) {
+      for (int at = bySequence.first(); at >= 0; at = bySequence.next(at)) {
+        if (bySequence.valueAt(at).isOn(link)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    @Override
     public void otherCluster() {
       for (Subscription subscription : all(Subscription.class)) {
         if (!subscription.streams.isEmpty()) {

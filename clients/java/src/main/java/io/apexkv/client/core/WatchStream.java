@@ -65,6 +65,13 @@ final class WatchStream extends WatchCore.Sleeper {
     /** The sequence of the one request that has no answer yet, or 0. */
     int asked;
 
+    /**
+     * That request's deadline, and the {@link NodeLink#backlogNanos} that the deadline includes.
+     */
+    long dueNanos;
+
+    long backlogNanos;
+
     boolean isTaken;
     int creditBytes;
 
@@ -95,12 +102,29 @@ final class WatchStream extends WatchCore.Sleeper {
   @Override
   void wake() {
     if (visit != null) {
-      watches.hangUp(visit.link, "it left a request unanswered for too long");
+      extendOrHangUp(visit);
     } else if (place == null) {
       watches.submit(ClientRequest.readIndex(group), subscription.deadlineNanos, this::toldNow);
     } else {
       tryNextNode();
     }
+  }
+
+  /** The answer may be queued behind watch frames: see {@link NodeLink#extendDeadlines}. */
+  private void extendOrHangUp(Visit at) {
+    long limitNanos = at.link.watchFrameNanos + watches.settings.attemptTimeoutNanos();
+    long dueNanos = Math.min(at.dueNanos + (at.link.backlogNanos - at.backlogNanos), limitNanos);
+    if (dueNanos > watches.nowNanos()) {
+      awaitAnswer(at, dueNanos);
+    } else {
+      watches.hangUp(at.link, "it left a request unanswered for too long");
+    }
+  }
+
+  private void awaitAnswer(Visit at, long dueNanos) {
+    at.dueNanos = dueNanos;
+    at.backlogNanos = at.link.backlogNanos;
+    wakeAt(dueNanos);
   }
 
   private void toldNow(Outcome outcome) {
@@ -211,7 +235,7 @@ final class WatchStream extends WatchCore.Sleeper {
   private void ask(Visit at, int command, ByteBuffer frame) {
     at.asked = watches.send(at.link, command, frame);
     watches.bySequence.put(at.asked, this);
-    wakeAt(watches.nowNanos() + watches.settings.attemptTimeoutNanos());
+    awaitAnswer(at, watches.nowNanos() + watches.settings.attemptTimeoutNanos());
   }
 
   /** Gives its node more credit, if half of the window is free. */
@@ -370,6 +394,10 @@ final class WatchStream extends WatchCore.Sleeper {
       leave(at, at.link.address + " lags behind the leader");
       tried.add(at.link);
     }
+  }
+
+  boolean isOn(NodeLink link) {
+    return visit != null && visit.link == link;
   }
 
   /** A connection was lost, or could not be made. */

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.wire.ClientCommand;
 import org.junit.jupiter.api.Test;
 
-/** A renewal does not wait behind the other requests of its connection. */
+/** A renewal does not queue on a busy connection. */
 class BypassTest {
 
   private final ScriptedWorld world = ScriptedWorld.ready();
@@ -19,6 +19,13 @@ class BypassTest {
   private SentFrame read() {
     world.submit(ClientRequest.get(bytes("large")));
     return world.next(ClientCommand.GET, N1);
+  }
+
+  private SentFrame slowRead() {
+    SentFrame read = read();
+    world.leaderBesideSilence = 1;
+    world.advance(101 * MILLI);
+    return read;
   }
 
   private void submitRenewal() {
@@ -38,8 +45,27 @@ class BypassTest {
   }
 
   @Test
-  void renewalsShareOneBypassWhichClosesWithTheClient() {
+  void aFewRecentRequestsOpenNoBypass() {
     long main = read().connection();
+    for (int i = 1; i < 7; i++) {
+      read();
+    }
+    world.leaderBesideSilence = 1;
+    world.advance(100 * MILLI);
+    assertEquals(main, renew().connection());
+  }
+
+  @Test
+  void eightRequestsOpenTheBypass() {
+    for (int i = 1; i < 8; i++) {
+      read();
+    }
+    assertNotEquals(read().connection(), renew().connection());
+  }
+
+  @Test
+  void renewalsShareOneBypassWhichClosesWithTheClient() {
+    long main = slowRead().connection();
     long bypass = renew().connection();
     assertNotEquals(main, bypass);
     assertEquals(bypass, renew().connection());
@@ -51,7 +77,7 @@ class BypassTest {
 
   @Test
   void aBypassClosesWithItsMainConnection() {
-    SentFrame read = read();
+    SentFrame read = slowRead();
     long bypass = renew().connection();
     world.disconnect(read);
     assertFalse(world.connections.containsKey(bypass));
@@ -59,7 +85,7 @@ class BypassTest {
 
   @Test
   void aLostBypassIsOpenedAgainAtOnce() {
-    long main = read().connection();
+    long main = slowRead().connection();
     world.disconnect(renew());
     assertNotEquals(main, renew().connection());
     assertEquals(main, read().connection());
@@ -67,7 +93,7 @@ class BypassTest {
 
   @Test
   void theMainConnectionTakesTheRenewalIfTheBypassIsRefused() {
-    long main = read().connection();
+    long main = slowRead().connection();
     world.refusing.add(N1);
     assertEquals(main, renew().connection());
     assertEquals(main, renew().connection());
@@ -75,9 +101,8 @@ class BypassTest {
 
   @Test
   void theMainConnectionTakesTheRenewalIfTheBypassIsSilent() {
-    long main = read().connection();
+    long main = slowRead().connection();
     world.silent.add(N1);
-    world.leaderBesideSilence = 1;
     submitRenewal();
     world.advanceUntilSent(300 * MILLI);
     assertEquals(main, world.next(ClientCommand.TXN).connection());

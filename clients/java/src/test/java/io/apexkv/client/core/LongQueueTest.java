@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.client.core.ScriptedWorld.Ending;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,21 @@ class LongQueueTest {
     world.answer(frames.get(read), ClientAnswer.NOT_FOUND);
   }
 
+  private void watchFrameAfter(long millis, int payloadBytes) {
+    world.advance(millis * MILLI);
+    ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payloadBytes);
+    ClientFrame.header(
+        frame, 0, ClientAnswer.CHANGES, ClientFrame.FLAG_FURTHER, 1, payloadBytes, 0);
+    world.deliver(frames.getFirst(), frame);
+  }
+
+  private void assertGivenUpAfter(long millis) {
+    world.advance((millis - 1) * MILLI);
+    assertFalse(isGivenUp());
+    world.advance(MILLI);
+    assertTrue(isGivenUp());
+  }
+
   private boolean isGivenUp() {
     return world.closed.contains(frames.getFirst().connection());
   }
@@ -52,6 +69,23 @@ class LongQueueTest {
     answerAfter(400, 1);
     world.advance(101 * MILLI);
     assertTrue(isGivenUp());
+  }
+
+  @Test
+  void aWatchFrameExtendsTheDeadlineByItsSize() {
+    queue(1);
+    watchFrameAfter(400, 16 << 10);
+    assertGivenUpAfter(100 + 250);
+  }
+
+  @Test
+  void watchFramesExtendTheDeadlineToOneAttemptFromNowEvenIfTheCallHasEnded() {
+    queue(1);
+    for (int i = 0; i < 10; i++) {
+      watchFrameAfter(400, 1 << 20);
+    }
+    assertInstanceOf(Outcome.Failed.class, endings.getFirst().outcome());
+    assertGivenUpAfter(500);
   }
 
   @Test
