@@ -70,9 +70,7 @@ public final class Membership {
         wal.notes().mapCommitIndex() > 0
             || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
     users.recovered(
-        wal.notes().mapCommitIndex(),
-        wal.notes().isAccessRestricted(),
-        wal.notes().isAccessKnownOpen());
+        wal.notes().mapCommitIndex(), wal.notes().isAccessRestricted(), wal.notes().isAccessOpen());
     updateGossip();
     gossip.begin(nowNanos, bootCounter);
   }
@@ -97,6 +95,7 @@ public final class Membership {
   public void flush(long nowNanos) {
     levels.saveFoundingLevel(maps.map());
     wal.notes().restrictsAccess(users.isAccessRestricted()); // before a later index is saved
+    wal.notes().opensAccess(users.isAccessOpen());
     int level = levels.due(maps.map());
     if (level > maps.map().level()) {
       keeper.raiseLevel(level);

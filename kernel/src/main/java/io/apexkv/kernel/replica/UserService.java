@@ -64,7 +64,10 @@ public final class UserService {
   /** Whether anonymous clients were restricted at that index. */
   private boolean wasRestricted;
 
-  /** Whether they could certainly do everything, so that the loss of the table exposes nothing. */
+  /**
+   * Whether all clients could certainly do everything, so that the loss of the table exposes
+   * nothing.
+   */
   private boolean wasOpen;
 
   /** Whether the last table has a newer format than this program can read. */
@@ -137,6 +140,12 @@ public final class UserService {
   public boolean isAccessRestricted() {
     boolean isReplayed = isAwaited && version <= savedIndex;
     return isReplayed ? wasRestricted : isRestricted;
+  }
+
+  /** Whether the superblock may say that the table's loss would give nobody a permission. */
+  public boolean isAccessOpen() {
+    boolean isReplayed = version == 0 || (isAwaited && version <= savedIndex);
+    return isReplayed ? wasOpen : !isRestricted && !table.hasLogins() && !isUnreadable;
   }
 
   /** Whether the table is gone, or is from before anonymous clients were restricted. */

@@ -2,6 +2,7 @@ package io.apexkv.kernel.node;
 
 import static io.apexkv.kernel.node.MiniClient.assertBegins;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -148,6 +149,23 @@ final class UsersTest {
     three.healAll();
     three.await(() -> follower.kernel.users().isSure(), "the leader's users");
     assertEquals(closed(open), follower.kernel.users().table());
+  }
+
+  @Test
+  void onlyAStoredTableWithoutLoginsCountsAsOpen() {
+    MiniCluster one = MiniCluster.elected(1, 1, Configs.SMALL);
+    one.raiseLevel(ClusterLevel.FOUR);
+    MiniServer server = one.elect(0);
+    assertFalse(server.kernel.users().isAccessOpen(), "a lost table looks like none");
+    for (UserTable table : List.of(UserTable.OPEN, withAdmin(UserTable.OPEN))) {
+      Payload change =
+          new Payload().u64(server.kernel.users().version()).raw(UserCodec.encode(table));
+      assertEquals("OK", new MiniClient(one, server, 1).ask(ClientCommand.SET_USERS, change));
+      one.run(100);
+      one.restart(server);
+      one.elect(0);
+      assertEquals(!table.hasLogins(), server.kernel.users().isAccessOpen());
+    }
   }
 
   @Test

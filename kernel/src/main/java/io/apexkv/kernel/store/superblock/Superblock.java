@@ -147,6 +147,11 @@ public record Superblock(
    */
   static final int ACCESS_RESTRICTED = 65_536;
 
+  /** A flag of level 4, also among the parts: that table has no login and restricts nobody. */
+  static final int ACCESS_OPEN = 131_072;
+
+  private static final int ACCESS = ACCESS_RESTRICTED | ACCESS_OPEN;
+
   /** A flag: a restore has written a snapshot of group 0 with that table. */
   private static final int RESTORED_USERS = 16_384;
 
@@ -365,7 +370,7 @@ public record Superblock(
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
     int restored = RESTORED | RESTORED_KEYSPACES | RESTORED_USERS;
     int levels = AT_LEVEL_2 | AT_LEVEL_3 | AT_LEVEL_4;
-    int users = HAS_USERS | ACCESS_RESTRICTED;
+    int users = HAS_USERS | ACCESS;
     int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | levels | users | restored;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
     return known.with(newBootCounter, doubt | unsafe | (flags & kept));
@@ -469,7 +474,7 @@ public record Superblock(
         (stored.isKnown() ? HAS_DESCENT : 0)
             | (hasNotes ? HAS_LOG_NOTES : 0)
             | (endedDoubts.length > 0 ? HAS_ENDED_DOUBTS : 0)
-            | (flags & ACCESS_RESTRICTED));
+            | (flags & ACCESS));
     payload.putLong(mapCommitIndex);
     for (Voter voter : voters) {
       payload.putLong(
@@ -559,7 +564,7 @@ public record Superblock(
         cluster,
         buffer.getLong(offset + 40),
         buffer.getLong(offset + 48),
-        (buffer.getShort(offset + 6) & 0xFFFF) | (buffer.getInt(offset + 92) & ACCESS_RESTRICTED),
+        (buffer.getShort(offset + 6) & 0xFFFF) | (buffer.getInt(offset + 92) & ACCESS),
         buffer.getInt(offset + 56),
         buffer.getInt(offset + 60),
         new LogFiles(buffer.getLong(offset + 64), segments, files),

@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.superblock;
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Check;
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
@@ -136,14 +135,15 @@ public final class SuperblockNotes {
     return store.current().has(Superblock.ACCESS_RESTRICTED);
   }
 
-  /**
-   * Whether the absence of that flag proves that anonymous clients could do everything. Releases
-   * clear the flag, and a restore does not set it.
-   */
-  public boolean isAccessKnownOpen() {
-    return !isAccessRestricted()
-        && allows(FeatureGate.DISK_FORMAT_7)
-        && !store.current().wasRestored(ClusterMap.GROUP);
+  public boolean isAccessOpen() {
+    return store.current().has(Superblock.ACCESS_OPEN);
+  }
+
+  /** Saves whether the loss of the user table would give nobody a permission. */
+  public void opensAccess(boolean isOpen) {
+    if (isOpen != isAccessOpen() && allows(FeatureGate.DISK_FORMAT_7)) {
+      mapCommitVersion = writeFlag(Superblock.ACCESS_OPEN, isOpen);
+    }
   }
 
   /** Saves whether anonymous clients are restricted, so that no lost entry can open this node. */
