@@ -378,12 +378,19 @@ public abstract class AbstractApexClient implements ApexClient {
     return new Era();
   }
 
-  /** Waits for a request if this thread may, however it ends. */
+  /**
+   * Waits for a request if this thread may, however it ends. An earlier interrupt stays pending.
+   */
   final void awaitEnd(CompletableFuture<?> request) {
+    boolean wasInterrupted = Thread.interrupted();
     try {
       await(request, true);
     } catch (ApexException | IllegalStateException ignored) {
       // The caller has nothing to do about it.
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

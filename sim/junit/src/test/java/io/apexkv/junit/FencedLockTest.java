@@ -75,6 +75,18 @@ class FencedLockTest {
 
   @ApexTest
   @LatestLevel
+  void anInterruptedThreadWaitsForItsRelease(ApexClient client, SimulatedCluster cluster) {
+    FencedLock lock = client.reentrantLock("l");
+    lock.lock();
+    long before = cluster.world().nowNanos();
+    Thread.currentThread().interrupt();
+    lock.unlock();
+    assertTrue(Thread.interrupted());
+    assertTrue(cluster.world().nowNanos() > before, "simulated time passes only in a wait");
+  }
+
+  @ApexTest
+  @LatestLevel
   void anInterruptEndsOnlyAnInterruptibleWait(ApexClient client, SimulatedCluster cluster) {
     FencedLock lock = client.reentrantLock("l");
     Thread.currentThread().interrupt();
