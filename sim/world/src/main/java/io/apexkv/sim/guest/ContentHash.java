@@ -54,8 +54,12 @@ final class ContentHash {
       default ->
           value.getClass().isArray()
               ? ofArray(value)
-              : IDENTITY.matcher(value.toString()).replaceAll("").hashCode();
+              : withoutIdentities(value.toString()).hashCode();
     };
+  }
+
+  static String withoutIdentities(String text) {
+    return IDENTITY.matcher(text).replaceAll("");
   }
 
   private static long ofAll(Collection<?> parts) {

@@ -3,8 +3,10 @@ package io.apexkv.sim.guest;
 import io.apexkv.kernel.base.Nullable;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,11 +21,13 @@ import java.util.stream.Stream;
  */
 final class ValueText {
 
-  /** By class and text, the first record that had them. */
-  private final Map<String, Record> firstRecords = new TreeMap<>();
+  /**
+   * @param content tells records with unequal components apart, but not copies
+   */
+  private record Variant(Record first, String content, String text) {}
 
-  /** The texts of records, by class, own text and hash of the components. */
-  private final Map<String, String> recordTexts = new TreeMap<>();
+  /** By class and own text, the different records that have had them. */
+  private final Map<String, List<Variant>> variants = new TreeMap<>();
 
   String of(@Nullable Object value) {
     return switch (value) {
@@ -42,19 +46,21 @@ final class ValueText {
 
   /** A record's own text stands for it, unless it hides a difference from an earlier record. */
   private String ofRecord(Record record) {
+    String components = of(ContentHash.componentsOf(record));
     if (!isPlain(record)) {
-      return record.getClass().getSimpleName() + of(ContentHash.componentsOf(record));
+      return record.getClass().getSimpleName() + components;
     }
     String own = record.toString();
-    String key = record.getClass().getName() + " " + own;
-    String variant = ContentHash.of(record) + " " + key;
-    String text = recordTexts.get(variant);
-    if (text == null) {
-      boolean isLikeFirst = record.equals(firstRecords.computeIfAbsent(key, _ -> record));
-      text = isLikeFirst ? own : own + " " + of(ContentHash.componentsOf(record));
-      recordTexts.put(variant, text);
+    String content = ContentHash.of(record) + ContentHash.withoutIdentities(components);
+    List<Variant> earlier =
+        variants.computeIfAbsent(record.getClass().getName() + " " + own, _ -> new ArrayList<>());
+    for (Variant each : earlier) {
+      if (each.content.equals(content) || each.first.equals(record)) {
+        return each.text;
+      }
     }
-    return text;
+    earlier.add(new Variant(record, content, earlier.isEmpty() ? own : own + " " + components));
+    return earlier.getLast().text;
   }
 
   /** Whether a value has no array, buffer, set or map, so that its own text shows it. */
