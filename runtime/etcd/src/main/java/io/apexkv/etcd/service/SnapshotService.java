@@ -96,29 +96,31 @@ final class SnapshotService {
       EtcdErrors.require(!isCancelled, Status.CANCELLED);
     }
 
+    /** Another thread sends the file, so that a slow client delays no other snapshot. */
     void run() {
       files.acquireUninterruptibly();
+      boolean isSending = false;
       try {
         requireActive();
         call.later(call::holdHistory);
-        write(Files.createTempFile("apex-snapshot-", ".part"));
+        Runnable sender = write(Files.createTempFile("apex-snapshot-", ".part"));
+        served.scheduler.newWorker("etcd-snapshot-sender").execute(sender);
+        isSending = true;
       } catch (IOException | RuntimeException failed) {
-        files.release();
         fail(failed);
+      } finally {
+        files.release(isSending ? 0 : 1);
       }
     }
 
-    /** Another thread sends the file, so that a slow client delays no other snapshot. */
-    private void write(Path file) throws IOException {
+    /** Returns the task that sends the snapshot. */
+    private Runnable write(Path file) throws IOException {
       try {
         long revision = writer.write(keyspace, this::users, file, this::requireActive);
         call.later(call::releaseHistory);
         long bytes = Files.size(file);
         InputStream in = Files.newInputStream(file);
-        served
-            .scheduler
-            .newWorker("etcd-snapshot-sender")
-            .execute(() -> sendAll(in, bytes, revision));
+        return () -> sendAll(in, bytes, revision);
       } finally {
         Files.deleteIfExists(file); // so that a crash during a slow transfer leaves nothing behind
       }

@@ -84,7 +84,6 @@ public final class AuthContext {
   @SuppressWarnings("ReferenceEquality")
   public @Nullable Permissions permissions() {
     if (isTrustedMember && !logins.trustsMembers()) {
-      isTrustedMember = false;
       logOut();
       becomeMember();
     }
@@ -173,11 +172,11 @@ public final class AuthContext {
   /** Makes an anonymous client a {@link Principal#MEMBER}. Like a peer, it proves nothing. */
   public void becomeMember() {
     if (login.user() == Principal.DEFAULT_USER) {
-      isTrustedMember = logins.trustsMembers();
       become(
-          isTrustedMember
+          logins.trustsMembers()
               ? new Login(Principal.SERVER, 0, login.caller())
               : new Login(Principal.DEFAULT_USER, Principal.MEMBER.secret(), login.caller()));
+      isTrustedMember = login.user() == Principal.SERVER;
     }
   }
 
@@ -190,6 +189,7 @@ public final class AuthContext {
     if (!next.equals(login)) {
       login = next;
       seen = null;
+      isTrustedMember = false;
     }
   }
 
