@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.etcd.service.OutboundStream;
@@ -106,6 +107,7 @@ class EndpointCallsTest {
       assertEquals(written, untilProgress(quick));
       assertEquals(written, untilProgress(slow));
       client.kv.compact(CompactionRequest.newBuilder().setRevision(written.getLast()).build());
+      Thread.sleep(HistoryCalls.USUAL_GRACE_MILLIS + 3_000);
       WatchResponse last = tooSlow.next();
       while (!last.getCanceled()) {
         last = tooSlow.next();

@@ -65,19 +65,29 @@ class DirectMemoryTest {
   void theNextRegionIsAllocatedAheadOfItsNeed() throws Exception {
     int chunkBytes = 1 << 20;
     DirectMemory memory = new DirectMemory(chunkBytes, 128L << 20);
+    List<ByteBuffer> taken = new ArrayList<>();
     for (int i = 0; i < 65; i++) {
-      chunk(memory);
+      taken.add(chunk(memory));
     }
+    freeGarbage();
     long withOneRegion = allocatedBytes();
     for (int i = 1; i < 15; i++) {
-      chunk(memory); // the last of them leaves one chunk
+      taken.add(chunk(memory)); // the last of them leaves one chunk
     }
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (allocatedBytes() < withOneRegion + (16 << 20)) {
       assertTrue(System.nanoTime() < until, "nobody allocates the next region");
       TimeUnit.MILLISECONDS.sleep(1);
     }
-    assertEquals(128 - 64 - 15, memory.available());
+    assertEquals(128 - taken.size(), memory.available());
+  }
+
+  /** A buffer that is freed during a measurement would hide an allocation. */
+  private static void freeGarbage() throws InterruptedException {
+    for (long before = -1; before != allocatedBytes(); TimeUnit.MILLISECONDS.sleep(200)) {
+      before = allocatedBytes();
+      System.gc();
+    }
   }
 
   /** Of all direct buffers in this process. */
