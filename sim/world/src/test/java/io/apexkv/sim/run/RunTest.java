@@ -218,6 +218,12 @@ class RunTest {
   }
 
   @Tag("full")
+  @Test
+  void anUnlistedServerMayLeaveWithoutASpare() {
+    SavedPlans.assertPasses("unlisted-server-may-leave");
+  }
+
+  @Tag("full")
   @Tag("long")
   @Test
   void aNewSessionBeyondAShareReplacesOnlyItsOwn() {

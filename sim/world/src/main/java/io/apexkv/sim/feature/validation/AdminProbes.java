@@ -92,7 +92,9 @@ final class AdminProbes {
       changes.add(keyspace(existing.name(), 1, 1, existing.settings().graceMillis() + 1));
     }
     boolean hasNoSpare = map.servers().size() <= map.policy().copies();
+    List<Integer> voters = map.policy().voters();
     if (hasNoSpare
+        && (voters.isEmpty() || voters.contains(server)) // etcd's learners may always leave
         && map.servers().stream().allMatch(ServerRow::isMember)
         && map.hasPartitionOn(server)) {
       changes.add(new MapChange.Leave(server));
