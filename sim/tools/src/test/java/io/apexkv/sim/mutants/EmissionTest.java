@@ -36,7 +36,7 @@ class EmissionTest {
         refused.add(mutant.number());
       }
     }
-    assertEquals(List.of(31, 296, 298, 299, 300, 301, 306, 364), refused);
+    assertEquals(List.of(31, 296, 298, 299, 300, 301, 306, 364, 774), refused);
     String why = Emission.refusal(Mutants.find("31").orElseThrow()).orElseThrow();
     assertTrue(why.startsWith("mutant 31 (time-before-bytes) is a bug of the simulated host"), why);
     why = Emission.refusal(Mutants.find("298").orElseThrow()).orElseThrow();

@@ -63,10 +63,15 @@ final class Killed {
 
   /** The page's data of the first seed whose failure has, as its check, the mutant's own. */
   static String by(String mutantName) {
+    return by(mutantName, 1);
+  }
+
+  /** The same, from a seed that is known to kill a mutant that few seeds kill. */
+  static String by(String mutantName, long firstSeed) {
     Mutant mutant = Mutants.find(mutantName).orElseThrow();
     MutantCompiler compiler = new MutantCompiler(Sources.packaged());
     Trials.Goal goal = MutantPlans.goal(mutant, compiler);
-    for (long seed = 1; seed <= MOST_SEEDS; seed++) {
+    for (long seed = firstSeed; seed < firstSeed + MOST_SEEDS; seed++) {
       String plan = ScenarioWriter.write("A seed.", Features.plan(seed));
       if (goal.broken().run(plan, goal.checksOff()).failedCheck().equals(goal.check())) {
         String replay = "./apex sim --seed " + seed + " --mutant " + mutantName;

@@ -42,7 +42,7 @@ class StoryTest {
 
   @Test
   void aVoteThatWasGivenTwiceIsSeenGivenForgottenAndGivenAgain() {
-    Map<String, Object> data = Killed.data(Killed.by("vote-before-durable"));
+    Map<String, Object> data = Killed.data(Killed.by("vote-before-durable", 294));
     String story = String.join("\n", story(data));
     Matcher forgotten =
         Pattern.compile("(node \\d).*; its vote for (node \\d) in (term \\d+) is forgotten")
