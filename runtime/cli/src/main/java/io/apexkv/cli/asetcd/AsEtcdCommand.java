@@ -82,14 +82,14 @@ public final class AsEtcdCommand extends ApexCommand {
             ForcedRefound.run(address);
           }
           if (mayLackUsers) {
-            new LostAuthRecovery(address, keyspace).run();
+            new LostAuthRecovery(new LocalNode(address), keyspace).run();
           }
           if (directory.isRestoring()) {
             SnapshotRestore restore = new SnapshotRestore(config.directory(), address, keyspace);
             endRestore.set(restore::finish);
             restore.run();
           }
-          new RootReset(config.directory(), address, keyspace).run();
+          new RootReset(config.directory(), new LocalNode(address), keyspace).run();
         };
     return NodeCommand.runAsEtcd(
         node,

@@ -1,20 +1,12 @@
 package io.apexkv.cli.asetcd;
 
-import io.apexkv.admin.MapClient;
-import io.apexkv.admin.NodeConnector;
 import io.apexkv.cli.users.UserClient;
-import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryName;
-import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.etcd.copy.EtcdCopier;
-import io.apexkv.etcd.link.ClusterLink;
-import io.apexkv.etcd.link.OutageLogger;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,32 +16,17 @@ import org.slf4j.LoggerFactory;
 /**
  * A refound replaces lost users by a table that admits only the cluster key. A member with a plain
  * peer port has no such key, so this protects its data by etcd's authentication instead.
- *
- * @param node where this process reaches its node
  */
-record LostAuthRecovery(String node, String keyspace) {
+record LostAuthRecovery(LocalNode node, String keyspace) {
   private static final Logger LOG = LoggerFactory.getLogger(LostAuthRecovery.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** Does nothing if the member can use the table. */
   void run() throws InterruptedException {
-    OutageLogger waits = new OutageLogger();
-    while (true) {
-      try {
-        recover();
-        return;
-      } catch (IOException | UserMistake failed) {
-        if (failed instanceof UserMistake mistake && mistake.exitCode() == ExitCodes.WRONG_USE) {
-          throw mistake;
-        }
-        waits.note("the users are not checked yet: " + failed.getMessage());
-        Thread.sleep(ClusterLink.POLL_INTERVAL);
-      }
-    }
+    LocalNode.retry("the users are not checked yet", this::recover);
   }
 
   private void recover() throws IOException {
-    UserClient users = new UserClient(List.of(node));
+    UserClient users = node.users();
     UserTable found = users.newest().table();
     if (!found.users().getFirst().roles().isEmpty()) {
       return;
@@ -59,17 +36,14 @@ record LostAuthRecovery(String node, String keyspace) {
           "the user 'default' has no permissions, so this member needs peer TLS.",
           "Start it with https peer URLs and its peer certificate.");
     }
-    int level =
-        new MapClient(List.of(node), TIMEOUT).await("read the cluster map", _ -> true).level();
-    try (ApexClient client = NodeConnector.client(List.of(node)).timeout(TIMEOUT).build()) {
-      Optional<Integer> id = served(EtcdCopier.list(client::submit));
-      var _ = users.change(table -> protect(table, id, level));
-      LOG.warn(
-          id.isEmpty()
-              ? "the users and the keyspace were lost, so authentication is disabled"
-              : "changes of users were lost, so authentication is enabled. Check 'etcdctl user"
-                  + " list'. If root has no password, set it with the file reset-root-password");
-    }
+    int level = node.level();
+    Optional<Integer> id = served(node.keyspaces());
+    var _ = users.change(table -> protect(table, id, level));
+    LOG.warn(
+        id.isEmpty()
+            ? "the users and the keyspace were lost, so authentication is disabled"
+            : "changes of users were lost, so authentication is enabled. Check 'etcdctl user"
+                + " list'. If root has no password, set it with the file reset-root-password");
   }
 
   /** A refound renames a keyspace whose metadata is lost. */

@@ -1,15 +1,7 @@
 package io.apexkv.cli.asetcd;
 
-import io.apexkv.admin.MapClient;
-import io.apexkv.admin.NodeConnector;
-import io.apexkv.cli.users.UserClient;
-import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryName;
-import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.etcd.copy.EtcdCopier;
-import io.apexkv.etcd.link.ClusterLink;
-import io.apexkv.etcd.link.OutageLogger;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Secret;
@@ -20,7 +12,6 @@ import io.apexkv.server.access.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -29,12 +20,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets the owner of a member's data directory set root's password, through a file that the member
  * reads and deletes at its start. That owner can read all keys from the disk anyway.
- *
- * @param node where this process reaches its node
  */
-record RootReset(Path directory, String node, String keyspace) {
+record RootReset(Path directory, LocalNode node, String keyspace) {
   private static final Logger LOG = LoggerFactory.getLogger(RootReset.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** Returns once the cluster has the new password. Does nothing without the file. */
   void run() throws InterruptedException {
@@ -47,10 +35,7 @@ record RootReset(Path directory, String node, String keyspace) {
       if (password.isEmpty() || !Secrets.fitsBcrypt(password)) {
         throw new IOException("its first line must have 1 to 72 bytes");
       }
-      OutageLogger waits = new OutageLogger();
-      while (!trySet(password, waits)) {
-        Thread.sleep(ClusterLink.POLL_INTERVAL);
-      }
+      LocalNode.retry("root's password is not reset yet", () -> set(password));
       Files.delete(file);
       LOG.warn("has reset root's password from '{}', and deleted that file", file);
     } catch (IOException failed) {
@@ -61,27 +46,18 @@ record RootReset(Path directory, String node, String keyspace) {
     }
   }
 
-  private boolean trySet(String password, OutageLogger waits) {
-    try (ApexClient client = NodeConnector.client(List.of(node)).timeout(TIMEOUT).build()) {
-      Optional<Integer> id = EtcdCopier.find(client::submit, keyspace).map(HistoryName::id);
-      Secret hash =
-          new MapClient(List.of(node), TIMEOUT)
-                  .await("read the cluster map", _ -> true)
-                  .allows(FeatureGate.ETCD_USERS)
-              ? Secrets.ofBcrypt(password, Secrets.BCRYPT_COST)
-              : Secrets.ofPassword(password, Secrets.PASSWORD_ROUNDS);
-      List<Secret> secrets = List.of(hash, Secrets.ofToken(Secrets.tokenOf(hash, password)));
-      var _ =
-          new UserClient(List.of(node))
-              .change(table -> table.with(rootOf(table, id).withSecrets(secrets)));
-      return true;
-    } catch (IOException | UserMistake failed) {
-      if (failed instanceof UserMistake mistake && mistake.exitCode() == ExitCodes.WRONG_USE) {
-        throw mistake;
-      }
-      waits.note("root's password is not reset yet: " + failed.getMessage());
-      return false;
-    }
+  private void set(String password) throws IOException {
+    Optional<Integer> id =
+        node.keyspaces().stream()
+            .filter(each -> each.name().equals(keyspace))
+            .findAny()
+            .map(HistoryName::id);
+    Secret hash =
+        FeatureGate.ETCD_USERS.isOpenAt(node.level())
+            ? Secrets.ofBcrypt(password, Secrets.BCRYPT_COST)
+            : Secrets.ofPassword(password, Secrets.PASSWORD_ROUNDS);
+    List<Secret> secrets = List.of(hash, Secrets.ofToken(Secrets.tokenOf(hash, password)));
+    var _ = node.users().change(table -> table.with(rootOf(table, id).withSecrets(secrets)));
   }
 
   /** Between a drop and the end of an import, the former root still guards the peer port. */

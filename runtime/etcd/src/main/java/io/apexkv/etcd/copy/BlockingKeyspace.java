@@ -59,9 +59,12 @@ record BlockingKeyspace(HistoryCalls calls) {
     return new BlockingKeyspace(await(then -> HistoryCalls.find(cluster, name, then)));
   }
 
+  static List<HistoryName> list(HistorySender cluster) throws CallFailed {
+    return await(then -> HistoryCalls.list(cluster, then));
+  }
+
   static Optional<HistoryName> lookUp(HistorySender cluster, String name) throws CallFailed {
-    List<HistoryName> all = await(then -> HistoryCalls.list(cluster, then));
-    return all.stream().filter(each -> each.name().equals(name)).findAny();
+    return list(cluster).stream().filter(each -> each.name().equals(name)).findAny();
   }
 
   static <T> T await(Consumer<HistoryCallback<T>> call) throws CallFailed {

@@ -93,7 +93,7 @@ public final class EtcdCopier {
 
   /** Lists the history keyspaces. */
   public static List<HistoryName> list(HistorySender cluster) throws IOException {
-    return BlockingKeyspace.await(then -> HistoryCalls.list(cluster, then));
+    return BlockingKeyspace.list(cluster);
   }
 
   /** Looks up a history keyspace, also one that an import fills. */

@@ -105,22 +105,23 @@ final class MvccChecker {
     Map.Entry<Long, Long> first = compactingNanos.higherEntry(revision);
     return first != null
         && maxCompactRevision - revision < MIN_JUMP
-        && context.world().calendar().latestNanos()
-            < first.getValue() + LeaseChecker.minNanos(graceMillis);
+        && isRunning(first.getValue(), graceMillis);
+  }
+
+  /** Whether a grace period that began at this time has certainly not ended. */
+  private boolean isRunning(long sinceNanos, long graceMillis) {
+    return context.world().calendar().latestNanos()
+        < sinceNanos + LeaseChecker.minNanos(graceMillis);
   }
 
   /**
    * A HOLD that was sent at this time has succeeded, so the running grace periods count from then.
    */
   void held(long revision, long sentNanos, long graceMillis) {
-    long now = context.world().calendar().latestNanos();
     compactingNanos
         .tailMap(revision, false)
         .replaceAll(
-            (_, since) ->
-                now < since + LeaseChecker.minNanos(graceMillis)
-                    ? Math.max(since, sentNanos)
-                    : since);
+            (_, since) -> isRunning(since, graceMillis) ? Math.max(since, sentNanos) : since);
   }
 
   void compacted(long compactRevision) {
