@@ -6,6 +6,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.MapService;
@@ -69,10 +70,28 @@ public final class Membership {
     levels.recovered(
         wal.notes().mapCommitIndex() > 0
             || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
-    users.recovered(
-        wal.notes().mapCommitIndex(), wal.notes().isAccessRestricted(), wal.notes().isAccessOpen());
+    users.recovered(savedIndex(), wal.notes().isAccessRestricted(), wal.notes().isAccessOpen());
     updateGossip();
     gossip.begin(nowNanos, bootCounter);
+  }
+
+  /**
+   * The last entry of group 0 that the superblock's flags account for. A truncation of a corrupt
+   * log may reset the saved index, but keeps its term: entries of earlier terms are older too.
+   */
+  private long savedIndex() {
+    long saved = wal.notes().mapCommitIndex();
+    Group ofMap = groups.find(ClusterMap.GROUP);
+    if (ofMap == null || !wal.notes().isAccessRestricted()) {
+      return saved;
+    }
+    GroupView log = ofMap.view();
+    for (long index = log.lastIndex(); index > saved && index >= log.firstIndex() - 1; index--) {
+      if (log.termAt(index) < wal.notes().mapCommitTerm()) {
+        return index;
+      }
+    }
+    return saved;
   }
 
   private void updateGossip() {

@@ -132,7 +132,7 @@ public final class UserService {
     isBehind = isAwaited || mapCommitIndex > 0;
     savedIndex = mapCommitIndex;
     wasRestricted = isAccessRestricted;
-    wasOpen = isAccessOpen;
+    wasOpen = isAccessOpen && !isAccessRestricted; // a crash may fall between their two writes
     catchUpDeadlineNanos = clock.nowNanos() + catchUpTimeoutNanos;
   }
 

@@ -76,7 +76,7 @@ class StrangerTest {
         SuperblockFile.read(ByteBuffer.wrap(second)));
   }
 
-  private static Superblock superblock(MiniServer server) {
+  static Superblock superblock(MiniServer server) {
     return Objects.requireNonNull(file(server).newest());
   }
 

@@ -145,7 +145,7 @@ public record Superblock(
    * A flag: that table restricts anonymous clients. It is stored among the parts. A release clears
    * it.
    */
-  static final int ACCESS_RESTRICTED = 65_536;
+  public static final int ACCESS_RESTRICTED = 65_536;
 
   /** A flag of level 4, also among the parts: that table has no login and restricts nobody. */
   static final int ACCESS_OPEN = 131_072;

@@ -127,7 +127,7 @@ final class Recovery {
   }
 
   private void readLog(Superblock found) {
-    replay.sink().superblockRead(found.has(Superblock.HAS_USERS));
+    replay.sink().superblockRead(found.has(Superblock.HAS_USERS | Superblock.ACCESS_RESTRICTED));
     sectors = found.has(Superblock.HAS_BLANKS) ? sectors.withoutZeros() : sectors;
     LogFiles log = found.log();
     int notedBytes = found.logNotes().segmentBytes();
