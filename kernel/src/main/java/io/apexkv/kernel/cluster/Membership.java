@@ -6,7 +6,6 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.MapService;
@@ -70,28 +69,12 @@ public final class Membership {
     levels.recovered(
         wal.notes().mapCommitIndex() > 0
             || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
-    users.recovered(savedIndex(), wal.notes().isAccessRestricted(), wal.notes().isAccessOpen());
+    users.recovered(
+        Math.max(wal.notes().mapCommitIndex(), wal.notes().restrictionIndex()),
+        wal.notes().isAccessRestricted(),
+        wal.notes().isAccessOpen());
     updateGossip();
     gossip.begin(nowNanos, bootCounter);
-  }
-
-  /**
-   * The last entry of group 0 that the superblock's flags account for. A truncation of a corrupt
-   * log may reset the saved index, but keeps its term: entries of earlier terms are older too.
-   */
-  private long savedIndex() {
-    long saved = wal.notes().mapCommitIndex();
-    Group ofMap = groups.find(ClusterMap.GROUP);
-    if (ofMap == null || !wal.notes().isAccessRestricted()) {
-      return saved;
-    }
-    GroupView log = ofMap.view();
-    for (long index = log.lastIndex(); index > saved && index >= log.firstIndex() - 1; index--) {
-      if (log.termAt(index) < wal.notes().mapCommitTerm()) {
-        return index;
-      }
-    }
-    return saved;
   }
 
   private void updateGossip() {
@@ -113,7 +96,8 @@ public final class Membership {
   /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
   public void flush(long nowNanos) {
     levels.saveFoundingLevel(maps.map());
-    wal.notes().restrictsAccess(users.isAccessRestricted()); // before a later index is saved
+    // before a later commit index is saved
+    wal.notes().restrictsAccess(users.isAccessRestricted(), users.accessIndex());
     wal.notes().opensAccess(users.isAccessOpen());
     int level = levels.due(maps.map());
     if (level > maps.map().level()) {

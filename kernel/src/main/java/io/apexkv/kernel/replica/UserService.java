@@ -58,7 +58,7 @@ public final class UserService {
 
   private long catchUpDeadlineNanos;
 
-  /** The commit index of group 0 in the superblock, at boot. */
+  /** The last index of group 0 that the superblock's access flags covered at boot. */
   private long savedIndex;
 
   /** Whether anonymous clients were restricted at that index. */
@@ -127,12 +127,12 @@ public final class UserService {
   }
 
   /** The log is read. The arguments are from the superblock. */
-  public void recovered(long mapCommitIndex, boolean isAccessRestricted, boolean isAccessOpen) {
+  public void recovered(long coveredIndex, boolean isAccessRestricted, boolean isAccessOpen) {
     isRecovered = true;
-    isBehind = isAwaited || mapCommitIndex > 0;
-    savedIndex = mapCommitIndex;
+    isBehind = isAwaited || coveredIndex > 0;
+    savedIndex = coveredIndex;
     wasRestricted = isAccessRestricted;
-    wasOpen = isAccessOpen && !isAccessRestricted; // a crash may fall between their two writes
+    wasOpen = isAccessOpen && !isAccessRestricted; // a crash can leave both flags set
     catchUpDeadlineNanos = clock.nowNanos() + catchUpTimeoutNanos;
   }
 
@@ -140,6 +140,11 @@ public final class UserService {
   public boolean isAccessRestricted() {
     boolean isReplayed = isAwaited && version <= savedIndex;
     return isReplayed ? wasRestricted : isRestricted;
+  }
+
+  /** The index of group 0 at which {@link #isAccessRestricted} holds. */
+  public long accessIndex() {
+    return isAwaited ? Math.max(version, savedIndex) : version;
   }
 
   /** Whether the superblock may say that the table's loss would give nobody a permission. */

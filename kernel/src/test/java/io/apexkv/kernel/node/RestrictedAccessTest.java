@@ -17,6 +17,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.GroupReport;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,6 +84,25 @@ final class RestrictedAccessTest {
       assertTrue(server.kernel.users().version() > 0, "the open table has survived");
       assertNull(server.kernel.users().table(), "step " + steps);
     }
+  }
+
+  @Test
+  void aLaterTableEndsTheRestrictionOfANodeThatWasDown() {
+    MiniCluster three = cluster(3);
+    setUsers(three, CLOSED, 200);
+    MiniServer follower = three.follower(0);
+    three.kill(follower);
+    MiniServer leader = Objects.requireNonNull(three.leader(0));
+    UserTable reopened = CLOSED.with(UserTable.OPEN.users().getFirst());
+    MiniClient admin = new MiniClient(three, leader, 4);
+    leader.kernel.identified(three.now, 4, new Principal(Principal.SERVER, 0, 0, false));
+    Payload change =
+        new Payload().u64(leader.kernel.users().version()).raw(UserCodec.encode(reopened));
+    assertEquals("OK", admin.ask(ClientCommand.SET_USERS, change));
+    three.restart(follower);
+    three.await(() -> reopened.equals(follower.kernel.users().table()), "the new table");
+    three.run(100);
+    assertEquals(0, StrangerTest.superblock(follower).logNotes().restrictionIndex());
   }
 
   /** The log keeps an open table of an earlier term. */

@@ -12,28 +12,40 @@ import java.nio.ByteBuffer;
  *     log, so that a cut does not set that back
  * @param mapCommitTerm of the entry at {@link Superblock#mapCommitIndex}; 0 if it is not known
  * @param endedDoubts is stored behind the others, as a part of its own
+ * @param restrictionIndex only a user table after this entry of group 0 can end {@link
+ *     Superblock#ACCESS_RESTRICTED}. Unlike the commit index, it outlasts a truncation of the log.
+ *     A part of its own from level 4 on; 0 without one
  */
 public record LogMetadata(
-    int segmentBytes, long skippedBlocks, long mapCommitTerm, RecoveredGroups endedDoubts) {
+    int segmentBytes,
+    long skippedBlocks,
+    long mapCommitTerm,
+    RecoveredGroups endedDoubts,
+    long restrictionIndex) {
 
-  public static final LogMetadata NONE = new LogMetadata(0, 0, 0, RecoveredGroups.NONE);
+  public static final LogMetadata NONE = new LogMetadata(0, 0, 0, RecoveredGroups.NONE, 0);
 
   static final int BYTES = 20;
 
   public LogMetadata withSegmentBytes(int bytes) {
-    return new LogMetadata(bytes, skippedBlocks, mapCommitTerm, endedDoubts);
+    return new LogMetadata(bytes, skippedBlocks, mapCommitTerm, endedDoubts, restrictionIndex);
   }
 
   public LogMetadata skipping(long moreBlocks) {
-    return new LogMetadata(segmentBytes, skippedBlocks + moreBlocks, mapCommitTerm, endedDoubts);
+    return new LogMetadata(
+        segmentBytes, skippedBlocks + moreBlocks, mapCommitTerm, endedDoubts, restrictionIndex);
   }
 
   LogMetadata withMapCommitTerm(long term) {
-    return new LogMetadata(segmentBytes, skippedBlocks, term, endedDoubts);
+    return new LogMetadata(segmentBytes, skippedBlocks, term, endedDoubts, restrictionIndex);
   }
 
   LogMetadata with(RecoveredGroups others) {
-    return new LogMetadata(segmentBytes, skippedBlocks, mapCommitTerm, others);
+    return new LogMetadata(segmentBytes, skippedBlocks, mapCommitTerm, others, restrictionIndex);
+  }
+
+  LogMetadata withRestrictionIndex(long index) {
+    return new LogMetadata(segmentBytes, skippedBlocks, mapCommitTerm, endedDoubts, index);
   }
 
   void encode(ByteBuffer out) {
@@ -41,6 +53,6 @@ public record LogMetadata(
   }
 
   static LogMetadata decode(ByteBuffer in) {
-    return new LogMetadata(in.getInt(), in.getLong(), in.getLong(), RecoveredGroups.NONE);
+    return new LogMetadata(in.getInt(), in.getLong(), in.getLong(), RecoveredGroups.NONE, 0);
   }
 }

@@ -146,8 +146,20 @@ public final class SuperblockNotes {
     }
   }
 
-  /** Saves whether anonymous clients are restricted, so that no lost entry can open this node. */
-  public void restrictsAccess(boolean isRestricted) {
+  /** See {@link LogMetadata#restrictionIndex}. */
+  public long restrictionIndex() {
+    return store.current().logNotes().restrictionIndex();
+  }
+
+  /**
+   * Saves whether anonymous clients are restricted at an index of group 0, so that no lost entry
+   * can open this node. A new index alone is written with the commit index that follows it.
+   */
+  public void restrictsAccess(boolean isRestricted, long index) {
+    long stored = isRestricted && allows(FeatureGate.DISK_FORMAT_7) ? index : 0;
+    if (stored != restrictionIndex()) {
+      store.amend(store.current().with(store.current().logNotes().withRestrictionIndex(stored)));
+    }
     if (isRestricted != isAccessRestricted()) {
       mapCommitVersion = writeFlag(Superblock.ACCESS_RESTRICTED, isRestricted);
     }

@@ -127,7 +127,9 @@ final class Recovery {
   }
 
   private void readLog(Superblock found) {
-    replay.sink().superblockRead(found.has(Superblock.HAS_USERS | Superblock.ACCESS_RESTRICTED));
+    // A crash may fall between the writes of these two flags.
+    boolean hasUsers = found.has(Superblock.HAS_USERS) || found.has(Superblock.ACCESS_RESTRICTED);
+    replay.sink().superblockRead(hasUsers);
     sectors = found.has(Superblock.HAS_BLANKS) ? sectors.withoutZeros() : sectors;
     LogFiles log = found.log();
     int notedBytes = found.logNotes().segmentBytes();

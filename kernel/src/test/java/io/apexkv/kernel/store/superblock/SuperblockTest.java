@@ -15,6 +15,7 @@ import io.apexkv.kernel.store.superblock.Superblock.HardState;
 import io.apexkv.kernel.store.superblock.Superblock.Voter;
 import io.apexkv.kernel.store.wal.ModelLog;
 import io.apexkv.kernel.store.wal.WalNode;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,16 @@ class SuperblockTest {
           List.of(new HardState(1, 7, 2), new HardState(3, 9, 0)),
           LogMetadata.NONE,
           DirectoryLineage.NONE);
+
+  @Test
+  void theIndexOfARestrictionComesBack() {
+    Superblock restricted =
+        BLOCK
+            .raisedTo(ClusterLevel.FOUR)
+            .with(Superblock.ACCESS_RESTRICTED)
+            .with(LogMetadata.NONE.withMapCommitTerm(3).withRestrictionIndex(20));
+    assertEquals(restricted, decode(encode(restricted, new byte[0])).copy());
+  }
 
   @Test
   void aCopyOfAChangedClusterHasAHigherVersionAndComesBack() {
