@@ -87,7 +87,7 @@ class ClientSettingsTest {
     tools.issue("anyUsage", "ca", "extendedKeyUsage=critical,anyExtendedKeyUsage");
     tools.issue("serverOnly", "ca", "extendedKeyUsage=serverAuth");
     tools.issue("unknownExtension", "ca", "1.2.3.4=critical,ASN1:NULL");
-    tools.issueWith("-days -1", "expired", "expired", "ca", BOTH);
+    tools.issueWith("-days 0", "expired", "expired", "ca", BOTH);
     tools.issueWith("-days 2", "subjectOfCa", "ca", "ca", BOTH, "subjectAltName=DNS:a_b");
     tools.openssl("genpkey -algorithm ed25519 -out edwards.key");
     tools.issue("edwards", "ca", BOTH);
@@ -108,9 +108,9 @@ class ClientSettingsTest {
     tools.issue("ofForeign", "foreign", BOTH);
     tools.issue("oldCa", "oldCa");
     tools.issue("ofVersion1Ca", "oldCa", BOTH);
-    tools.issueWith("-days -1", "expiredCa", "expiredCa", "expiredCa", CA);
+    tools.issueWith("-days 0", "expiredCa", "expiredCa", "expiredCa", CA);
     tools.issue("ofExpiredCa", "expiredCa", BOTH);
-    tools.issueWith("-days -1", "renewed", "renewed", "renewed", CA);
+    tools.issueWith("-days 0", "renewed", "renewed", "renewed", CA);
     tools.issue("ofRenewedCa", "renewed", "authorityKeyIdentifier=keyid,issuer:always");
     tools.append("bundle", "renewed");
     tools.issue("renewed", "renewed", CA);
@@ -121,6 +121,7 @@ class ClientSettingsTest {
     tools.issue("tooDeep", "belowFlat", BOTH);
     tools.append("tooDeep.crt", "belowFlat");
     tools.append("bundle", "expiredCa", "ca", "pinned", "oldCa", "renewed", "flatCa");
+    Thread.sleep(1000); // certificates of 0 days expire; newer OpenSSL refuses negative days
 
     start(
         "--listen-client-urls http://127.0.0.1:0,https://"
