@@ -37,6 +37,9 @@ public final class RunContext {
 
   private static final long DRAIN_STEP_NANOS = 20_000_000;
 
+  /** Longer than a client's attempt at a replica whose disk hangs. */
+  private static final long DRAIN_IDLE_NANOS = 1_000_000_000;
+
   private final World world;
   private final Set<String> off;
   private final Oracles oracles;
@@ -219,6 +222,16 @@ public final class RunContext {
   /** Like the other overload, but each step in which the lag hits a new low extends the timeout. */
   public void await(
       long maxNanos, long stepNanos, Supplier<@Nullable Violation> violation, LongSupplier lag) {
+    await(maxNanos, stepNanos, 0, violation, lag);
+  }
+
+  /** The timeout also never ends within {@code idleNanos} of a new low. */
+  private void await(
+      long maxNanos,
+      long stepNanos,
+      long idleNanos,
+      Supplier<@Nullable Violation> violation,
+      LongSupplier lag) {
     long timeoutNanos = world.nowNanos() + maxNanos;
     long bound = timeoutNanos;
     long minLag = lag.getAsLong();
@@ -228,7 +241,7 @@ public final class RunContext {
       world.runUntil(world.nowNanos() + stepNanos);
       if (lag.getAsLong() < minLag) {
         minLag = lag.getAsLong();
-        bound += stepNanos;
+        bound = Math.max(bound + stepNanos, world.nowNanos() + idleNanos);
       }
       found = violation.get();
     }
@@ -244,6 +257,7 @@ public final class RunContext {
     await(
         maxNanos,
         DRAIN_STEP_NANOS,
+        DRAIN_IDLE_NANOS,
         () -> convergence.unanswered(sum(SimClient::pending)),
         () -> -sum(SimClient::completed));
   }

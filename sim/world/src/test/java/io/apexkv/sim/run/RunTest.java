@@ -218,6 +218,13 @@ class RunTest {
   }
 
   @Tag("full")
+  @Tag("long")
+  @Test
+  void aStaleReadOfManyPagesOutlastsAHangingDisk() {
+    SavedPlans.assertPasses("stale-pages-meet-a-hanging-disk");
+  }
+
+  @Tag("full")
   @Test
   void anUnlistedServerMayLeaveWithoutASpare() {
     SavedPlans.assertPasses("unlisted-server-may-leave");
