@@ -141,6 +141,9 @@ class ClientSettingsTest {
       expected.put(name, List.of(accepted.split(" ", -1)).contains(name));
       actual.put(name, serves(as(name, client)));
     }
+    // Newer OpenSSL writes only version 3, in which a CA needs basic constraints.
+    String oldCa = tools.run("openssl x509 -in oldCa.crt -noout -text").text();
+    expected.put("ofVersion1Ca", oldCa.contains("Version: 1"));
     assertEquals(expected, actual);
     assertFalse(serves("--cacert ca.crt https://" + client + "/health"));
     assertTrue(serves("--connect-to ::" + client + " " + as("server", "etcd_1")));
