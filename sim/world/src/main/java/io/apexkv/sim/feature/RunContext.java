@@ -37,7 +37,10 @@ public final class RunContext {
 
   private static final long DRAIN_STEP_NANOS = 20_000_000;
 
-  /** Longer than a client's attempt at a replica whose disk hangs. */
+  /**
+   * How long {@link #drain} waits after a request completes. It exceeds the clients' attempt
+   * timeout. Mutant 47 leaves requests unanswered beyond it.
+   */
   private static final long DRAIN_IDLE_NANOS = 1_000_000_000;
 
   private final World world;
@@ -219,13 +222,19 @@ public final class RunContext {
     await(maxNanos, stepNanos, violation, () -> 0);
   }
 
-  /** Like the other overload, but each step in which the lag hits a new low extends the timeout. */
+  /**
+   * Like {@link #await(long, long, Supplier)}, but each step in which the lag hits a new low
+   * extends the timeout.
+   */
   public void await(
       long maxNanos, long stepNanos, Supplier<@Nullable Violation> violation, LongSupplier lag) {
     await(maxNanos, stepNanos, 0, violation, lag);
   }
 
-  /** The timeout also never ends within {@code idleNanos} of a new low. */
+  /**
+   * Each new minimum of the lag extends the timeout by a step, and to at least {@code idleNanos}
+   * from now.
+   */
   private void await(
       long maxNanos,
       long stepNanos,
