@@ -10,13 +10,11 @@ import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.GroupReport;
-import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,14 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Once a superblock says that anonymous clients are restricted, no crash admits them again. */
 final class RestrictedAccessTest {
   private static final int CRASH_POINTS = 12;
-  private static final UserTable CLOSED =
-      UserTable.OPEN
-          .with(
-              UserTable.OPEN
-                  .newUser("anna")
-                  .withRoles(List.of("admin"))
-                  .withSecrets(List.of(new Secret(Secret.Kind.TOKEN, "digest"))))
-          .withDefaultOff();
+  private static final UserTable CLOSED = UsersTest.withAdmin(UserTable.OPEN).withDefaultOff();
 
   private static MiniCluster cluster(int size) {
     MiniCluster cluster = MiniCluster.elected(size, 1, Configs.SMALL);

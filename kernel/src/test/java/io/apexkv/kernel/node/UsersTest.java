@@ -63,7 +63,7 @@ final class UsersTest {
         .ask(ClientCommand.SET_USERS, new Payload().u64(version).raw(UserCodec.encode(next)));
   }
 
-  private static UserTable withAdmin(UserTable table) {
+  static UserTable withAdmin(UserTable table) {
     return table.with(
         table.newUser("anna").withRoles(List.of("admin")).withSecrets(List.of(TOKEN)));
   }
