@@ -22,7 +22,7 @@ kind: Service
 metadata:
   name: apexkv
 spec:
-  sessionAffinity: ClientIP # a cursor of SCAN works only on the node that gave it
+  sessionAffinity: ClientIP # a SCAN cursor that could not be stored works only on its node
   selector: {app.kubernetes.io/name: apexkv}
   ports:
     - {name: client, port: 7001}
