@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.backup.ChangeStreamReader;
 import io.apexkv.kernel.backup.CutSearch;
 import io.apexkv.kernel.backup.LeaderPosition;
 import io.apexkv.kernel.backup.WritePause;
+import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -139,6 +141,26 @@ final class ConsistentCutTest {
     fetch(backup);
     assertEquals(List.of(false, true), tombstones);
     assertFalse(capture.isLost());
+  }
+
+  @Test
+  void aCaptureIsLostWhenItsReplicaFetchesASnapshot() {
+    Limits shortLog = Configs.SMALL.but().walSegmentBytes(64 << 10).keptLogBytes(64 << 10).build();
+    MiniCluster nodes = new MiniCluster(3, 1, shortLog);
+    nodes.raiseLevel(ClusterLevel.THREE);
+    MiniClient client = MiniClient.ordered(nodes, nodes.elect(1), 1);
+    MiniServer lagging = nodes.follower(1);
+    MiniClient capturing = MiniClient.ordered(nodes, lagging, 2);
+    var capture = capture(capturing, (_, _) -> {});
+    nodes.isolate(lagging);
+    for (int i = 0; i < 1_000; i++) {
+      client.write("k", "v".repeat(1_000));
+    }
+    nodes.healAll();
+    nodes.assertEqualReplicas(1);
+    assertEquals(1, lagging.traced("SNAPSHOT_FETCHED 1"));
+    fetch(capturing);
+    assertTrue(capture.isLost());
   }
 
   @Test
