@@ -109,9 +109,11 @@ final class RequestSubsystem {
             admission,
             answers);
     replicaReads =
-        new ReplicaReads(config.timing(), clock, life, services, clients.link, admission);
+        new ReplicaReads(config.timing(), clock, life, services, users, clients.link, admission);
     intake = new Backpressure(clock, life, node.pools(), admission, forwards, replicas.pace);
-    Routes routes = new Routes(life, traces, services, maps, forwards, held, admission, answers);
+    forwards.holdWhile(users::isOutdated);
+    Routes routes =
+        new Routes(life, traces, services, maps, users, forwards, held, admission, answers);
 
     Runnable beginMap = () -> replicas.maker.group(ClusterMap.GROUP);
     Metrics metrics = admission.metrics();
@@ -235,7 +237,9 @@ final class RequestSubsystem {
     storage.diskSpace.applied(usedBytes);
     storage.lsm.served(usedBytes);
     refreshGroupZero();
-    watches.flush();
+    if (!replicas.users.isRejoining()) {
+      watches.flush();
+    }
     cuts.flush();
     replicas.services.revisionReads().flush();
     replicas.services.flushTransactionReads();
@@ -285,7 +289,9 @@ final class RequestSubsystem {
     deadline = Math.min(deadline, replicas.pace.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, replicas.appliers.nextDeadlineNanos());
     deadline = Math.min(deadline, replicas.services.nextDeadlineNanos());
-    return Math.min(
-        deadline, Math.min(watches.nextDeadlineNanos(), replicas.keyspaces.nextDeadlineNanos()));
+    if (!replicas.users.isRejoining()) {
+      deadline = Math.min(deadline, watches.nextDeadlineNanos());
+    }
+    return Math.min(deadline, replicas.keyspaces.nextDeadlineNanos());
   }
 }

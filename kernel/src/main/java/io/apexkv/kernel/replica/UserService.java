@@ -29,10 +29,7 @@ public final class UserService {
 
   private final GroupServices groups;
   private final MapService maps;
-  private final KernelClock clock;
-
-  /** Without a leader of group 0, a restarted node serves with its own table after this time. */
-  private final long catchUpTimeoutNanos;
+  private final UserCatchUp catchUp;
 
   private final ByteBuffer key = ByteBuffer.wrap(KEY);
   private final ValueRef value = new ValueRef();
@@ -53,11 +50,6 @@ public final class UserService {
 
   private boolean isRecovered;
 
-  /** Whether this node has restarted, and has not caught up with group 0 since. */
-  private boolean isBehind;
-
-  private long catchUpDeadlineNanos;
-
   /** The last index of group 0 that the superblock's access flags covered at boot. */
   private long savedIndex;
 
@@ -77,8 +69,7 @@ public final class UserService {
       GroupServices groups, MapService maps, KernelClock clock, long catchUpTimeoutNanos) {
     this.groups = groups;
     this.maps = maps;
-    this.clock = clock;
-    this.catchUpTimeoutNanos = catchUpTimeoutNanos;
+    catchUp = new UserCatchUp(groups, clock, catchUpTimeoutNanos);
   }
 
   /** The item of group 0 with which a restored cluster begins. It fills the buffer. */
@@ -129,11 +120,18 @@ public final class UserService {
   /** The log is read. The arguments are from the superblock. */
   public void recovered(long coveredIndex, boolean isAccessRestricted, boolean isAccessOpen) {
     isRecovered = true;
-    isBehind = isAwaited || coveredIndex > 0;
+    catchUp.recovered(isAwaited || coveredIndex > 0);
     savedIndex = coveredIndex;
     wasRestricted = isAccessRestricted;
     wasOpen = isAccessOpen && !isAccessRestricted; // a crash can leave both flags set
-    catchUpDeadlineNanos = clock.nowNanos() + catchUpTimeoutNanos;
+  }
+
+  /** See {@link io.apexkv.kernel.Inputs#missed}. */
+  public void missed(long missedNanos) {
+    GroupService source = groups.find(ClusterMap.GROUP);
+    if (isRecovered && source != null) {
+      catchUp.missed(source.raft(), missedNanos);
+    }
   }
 
   /** Whether the superblock must say that anonymous clients are restricted. */
@@ -158,27 +156,43 @@ public final class UserService {
     return version == 0 ? !wasOpen : wasRestricted && version <= savedIndex && !isRestricted;
   }
 
-  /** Whether the users may have changed while this node was down, and it still waits to learn. */
+  /** Whether the users may have changed while this node was away, and it still waits to learn. */
   public boolean isCatchingUp() {
-    return isBehind && clock.nowNanos() < catchUpDeadlineNanos;
+    return catchUp.isRestarting() || catchUp.isBehindAfterReturn();
+  }
+
+  /**
+   * Whether clients have the permissions of a table that may be outdated, so that their requests
+   * must not reach a leader. A node without a table is exempt: a cluster stores its first one while
+   * all nodes are up, before it restricts anybody.
+   */
+  public boolean isOutdated() {
+    return version > 0 && !isAwaited && catchUp.isBehind();
+  }
+
+  /** Whether it is {@linkplain #isOutdated outdated}, and its replicas may get new data. */
+  public boolean isRejoining() {
+    return isOutdated() && catchUp.isBehindAfterReturn();
   }
 
   /** Reads the table again, if entries were applied or a snapshot was loaded. */
   public void refresh() {
-    if (isAwaited && wasOpen && clock.nowNanos() >= catchUpDeadlineNanos) {
+    if (isAwaited && wasOpen && !catchUp.isRestarting()) {
       isAwaited = false; // even if group 0 is corrupt
     }
     GroupService source = groups.find(ClusterMap.GROUP);
-    if (source == null || source.raft().view().isLoading()) {
+    if (source == null) {
       return;
     }
-    if (source.applied() != seenIndex) {
+    boolean isLoaded = !source.raft().view().isLoading();
+    if (isLoaded && source.applied() != seenIndex) {
       seenIndex = source.applied();
       read(source.state().engine());
     }
-    if (isRecovered && !maps.isReplaying()) {
-      isBehind = isBehind && !source.raft().hasCaughtUp();
-      isAwaited = isAwaited && (isLost() || isCatchingUp());
+    if (isRecovered) {
+      boolean isRead = isLoaded && !maps.isReplaying();
+      catchUp.refresh(source.raft(), isRead);
+      isAwaited = isAwaited && (!isRead || isLost() || catchUp.isRestarting());
     }
   }
 
