@@ -68,7 +68,7 @@ final class ReplicaSubsystem {
             clients.answers,
             clients.forwards);
     maps = new MapService(config, clock, life, traces, outbox, services);
-    users = new UserService(services, maps, clock, config.timing().patienceNanos());
+    users = new UserService(services, maps, clock, config.timing());
     keyspaces =
         new KeyspaceService(
             config, clock, life, traces, outbox, clients.kept, clients.scratch, services, maps);

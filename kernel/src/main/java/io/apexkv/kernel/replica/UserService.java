@@ -2,6 +2,7 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.log.Proposal;
@@ -65,11 +66,10 @@ public final class UserService {
   /** Whether the last table has a newer format than this program can read. */
   private boolean isUnreadable;
 
-  public UserService(
-      GroupServices groups, MapService maps, KernelClock clock, long catchUpTimeoutNanos) {
+  public UserService(GroupServices groups, MapService maps, KernelClock clock, Timing timing) {
     this.groups = groups;
     this.maps = maps;
-    catchUp = new UserCatchUp(groups, clock, catchUpTimeoutNanos);
+    catchUp = new UserCatchUp(groups, clock, timing);
   }
 
   /** The item of group 0 with which a restored cluster begins. It fills the buffer. */
@@ -163,14 +163,14 @@ public final class UserService {
 
   /**
    * Whether clients have the permissions of a table that may be outdated, so that their requests
-   * must not reach a leader. A node without a table is exempt: a cluster stores its first one while
-   * all nodes are up, before it restricts anybody.
+   * must not reach a leader. A node without a table is exempt, so that a cluster without users
+   * never waits.
    */
   public boolean isOutdated() {
     return version > 0 && !isAwaited && catchUp.isBehind();
   }
 
-  /** Whether it is {@linkplain #isOutdated outdated}, and its replicas may get new data. */
+  /** Whether the table is {@linkplain #isOutdated outdated}, and the replicas may get new data. */
   public boolean isRejoining() {
     return isOutdated() && catchUp.isBehindAfterReturn();
   }

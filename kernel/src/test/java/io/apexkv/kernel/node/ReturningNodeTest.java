@@ -143,12 +143,52 @@ final class ReturningNodeTest {
 
   @Test
   void aPausedNodeIsOutdatedFromItsFirstBatchOn() {
-    away.kernel.missed(cluster.now, 10 * MiniCluster.MILLI);
+    pause(10);
     assertEquals("old", anonymous().read("k"));
-    away.kernel.missed(cluster.now, timeoutMillis() * MiniCluster.MILLI);
+    pause(timeoutMillis());
     assertEquals(LOADING, anonymous().read("k"));
     cluster.run(1_200);
     assertEquals("old", anonymous().read("k"));
+  }
+
+  @Test
+  void theLeadersFromBeforeAPauseAreNoReturn() {
+    cluster.isolate(away);
+    pause(timeoutMillis());
+    cluster.run(timeoutMillis() + 50);
+    assertTrue(away.kernel.users().isOutdated());
+  }
+
+  @Test
+  void aSoleServerServesAtOnceAfterAPause() {
+    MiniCluster one = MiniCluster.elected(1, 1, Configs.SMALL);
+    one.raiseLevel(ClusterLevel.FOUR);
+    MiniServer server = one.elect(0);
+    MiniClient client = MiniClient.ordered(one, server, 1);
+    Payload first = new Payload().u64(0).raw(UserCodec.encode(OPEN));
+    assertEquals("OK", client.ask(ClientCommand.SET_USERS, first));
+    server.kernel.missed(one.now, timeoutMillis() * MiniCluster.MILLI);
+    client.write("k", "v");
+  }
+
+  @Test
+  void aNewTermEndsTheWaitAfterALongOutage() {
+    cluster.fate = (_, _, _) -> 0;
+    cluster.run(6_000);
+    cluster.healAll();
+    cluster.elect(0);
+    cluster.run(100);
+    for (MiniServer server : cluster.servers) {
+      assertFalse(server.kernel.users().isOutdated());
+    }
+  }
+
+  private void pause(int millis) {
+    away.isDead = true;
+    cluster.run(millis);
+    away.isDead = false;
+    away.kernel.time(cluster.now, away.wallMillis());
+    away.kernel.missed(cluster.now, millis * MiniCluster.MILLI);
   }
 
   private int timeoutMillis() {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.replica;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.users.UserReport;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ class UserServiceTest {
   @Test
   @SuppressWarnings("NullAway") // the report of a missing table asks no other service
   void aNodeThatHasLostItsUsersReportsATableThatAdmitsNobody() {
-    UserService users = new UserService(null, null, null, 0);
+    UserService users = new UserService(null, null, null, Timing.DEFAULT);
     users.booted(true);
     UserReport report = users.report();
     assertTrue(report.isMissing());
