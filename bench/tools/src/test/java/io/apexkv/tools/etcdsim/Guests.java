@@ -79,6 +79,15 @@ final class Guests implements Workload {
         .build();
   }
 
+  static AuthRoleRevokePermissionRequest revocation(String prefix) {
+    Permission granted = permission(prefix).getPerm();
+    return AuthRoleRevokePermissionRequest.newBuilder()
+        .setRole("guest")
+        .setKey(granted.getKey())
+        .setRangeEnd(granted.getRangeEnd())
+        .build();
+  }
+
   private void grant() {
     revokedAt = NEVER;
     change(
@@ -91,14 +100,9 @@ final class Guests implements Workload {
     if (sim.isEnding) {
       return;
     }
-    Permission granted = permission(PREFIX).getPerm();
     change(
         AuthGrpc.getRoleRevokePermissionMethod(),
-        AuthRoleRevokePermissionRequest.newBuilder()
-            .setRole("guest")
-            .setKey(granted.getKey())
-            .setRangeEnd(granted.getRangeEnd())
-            .build(),
+        revocation(PREFIX),
         () -> {
           revokedAt = sim.now();
           revokedVersion = sim.usersVersion;
@@ -132,12 +136,16 @@ final class Guests implements Workload {
     sim.after(sim.isEnding ? 3_000 : sim.random.nextInt(800), this::write);
   }
 
-  /** A read is authorized when it starts, so only the value before that counts. */
   private void read() {
     long sentAt = sim.now();
-    var request = RangeRequest.newBuilder().setKey(bytes(KEY)).build();
+    var request =
+        RangeRequest.newBuilder().setKey(bytes(KEY)).setSerializable(sim.oneIn(2)).build();
     var call = sim.call(KVGrpc.getRangeMethod(), GUEST, request);
-    call.onSend = _ -> checkAllowed(call.endpoint, sentAt, /* mayBeStale= */ false);
+    call.onSend =
+        reply -> {
+          checkAllowed(call.endpoint, sentAt);
+          reply.getKvsList().forEach(version -> checkAllowed(call.endpoint, timeOf(version)));
+        };
   }
 
   private void watch(int number) {
@@ -150,7 +158,7 @@ final class Guests implements Workload {
                 .forEach(
                     event -> {
                       lastEventAt[number] = sim.now();
-                      checkAllowed(endpoint, timeOf(event.getKv()), endpoint.allowsStaleReads());
+                      checkAllowed(endpoint, timeOf(event.getKv()));
                     });
     call.onReply =
         reply -> {
@@ -165,11 +173,8 @@ final class Guests implements Workload {
     return Long.parseLong(version.getValue().toStringUtf8());
   }
 
-  /**
-   * @param mayBeStale whether the endpoint serves this with its last known permissions, however old
-   */
-  private void checkAllowed(SimulatedEndpoint endpoint, long time, boolean mayBeStale) {
-    long limit = mayBeStale ? NEVER : revokedAt + sim.timeouts.users().toMillis();
+  private void checkAllowed(SimulatedEndpoint endpoint, long time) {
+    long limit = revokedAt + sim.timeouts.freshUsers().toMillis();
     sim.check(
         revokedAt == NEVER || time <= Math.min(limit, knownAt[endpoint.number]) + SLACK_MILLIS,
         "revocation",

@@ -119,6 +119,10 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
     clients.get(sim.random.nextInt(CLIENTS)).thread.pause(millis);
   }
 
+  void pausePolls(long millis) {
+    clients.get(4).thread.pause(millis);
+  }
+
   void pause(long millis) {
     thread.pause(millis);
     clients.forEach(client -> client.thread.pause(millis));
@@ -148,15 +152,22 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
         .status(
             HistoryCallback.of(
                 _ -> {
-                  status = next;
+                  status =
+                      next.usersVersion() < status.usersVersion()
+                          ? statusAt(next.askedNanos())
+                          : next;
                   sim.after(200, this::poll);
                 },
                 _ -> sim.after(200, this::poll)));
   }
 
   private LeaderStatus currentStatus() {
+    return statusAt(nanoTime());
+  }
+
+  private LeaderStatus statusAt(long askedNanos) {
     return new LeaderStatus(
-        nanoTime(), 1, 1, 0, 0, sim.users, sim.usersVersion, sim.level, List.of());
+        askedNanos, 1, 1, 0, 0, sim.users, sim.usersVersion, sim.level, List.of());
   }
 
   @Override
@@ -230,6 +241,13 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
   @Override
   public String lastResponder() {
     return World.address(1 + number);
+  }
+
+  /** The simulated table is not replicated, so each node has the newest one. */
+  @Override
+  public CompletableFuture<Void> pollUsersAt(String address) {
+    status = statusAt(status.askedNanos());
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override

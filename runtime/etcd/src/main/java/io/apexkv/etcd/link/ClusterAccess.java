@@ -41,6 +41,9 @@ public interface ClusterAccess {
   /** The node that is most likely to answer a stale read during an outage. */
   String lastResponder();
 
+  /** Completes once {@link #leaderStatus} has a user table at least as new as that node's. */
+  CompletableFuture<Void> pollUsersAt(String address);
+
   /**
    * Changes the user table, and completes when all endpoints have had time to see the new one.
    *

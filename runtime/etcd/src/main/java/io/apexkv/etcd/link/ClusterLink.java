@@ -28,7 +28,6 @@ import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +60,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private final int localNode;
   private final LeaderTimeouts timeouts;
   private final LeaderPoller poll;
+  private final ReplicaUserPoller replicaPoll;
   private final IdleThrottle leaderPolls;
   private final IdleThrottle keyspacePolls;
   private final Thread pollThread =
@@ -75,7 +75,6 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private final ApexClient watches;
   private final List<ApexClient> clients;
 
-  private volatile @Nullable LeaderStatus leaderStatus;
   private volatile int keyspace;
   private volatile boolean isFinding;
 
@@ -95,6 +94,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     this.seeds = List.copyOf(seeds);
     this.name = name;
     poll = new LeaderPoller(seeds, this::isServed);
+    replicaPoll = new ReplicaUserPoller(seeds);
     values = clientOf(seeds);
     writes = clientOf(seeds);
     reads = clientOf(seeds);
@@ -124,7 +124,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
       Duration electionTimeout =
           retry(
               () -> {
-                var _ = first.ask();
+                first.ask();
                 return first.electionTimeout();
               });
       link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout), localNode, activity);
@@ -177,7 +177,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   @Override
   public LeaderStatus leaderStatus() {
-    return Objects.requireNonNull(leaderStatus);
+    return poll.status();
   }
 
   /** Asks the map's leader, unless the polled level has all features of etcd's users. */
@@ -212,6 +212,11 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> pollUsersAt(String address) {
+    return replicaPoll.ask(address).thenAccept(poll::adopt);
+  }
+
+  @Override
   public CompletableFuture<Boolean> changeUsers(UnaryOperator<UserTable> change, Executor worker) {
     // Other endpoints get time to poll, while the worker continues with the next change.
     Executor afterPolls =
@@ -226,6 +231,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     pollThread.interrupt();
     pollThread.join();
     poll.close();
+    replicaPoll.close();
     clients.forEach(ApexClient::close);
   }
 
@@ -250,9 +256,9 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     keyspace =
         retry(
             () -> {
-              leaderStatus = poll.ask();
+              poll.ask();
               int found = findOrCreate(staysClosed);
-              leaderStatus = poll.ask(); // an import may have added users meanwhile
+              poll.ask(); // an import may have added users meanwhile
               return found;
             });
     // Connects all clients now: open connections outlast key files that change before the nodes'.
@@ -375,7 +381,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
         if (leaderPolls.isDue() || !isLeaderLocal) {
           isLeaderLocal = false; // a failed poll is repeated in the next turn
           int found = foundKeyspace;
-          leaderStatus = poll.ask();
+          poll.ask();
           keyspace = found == 0 ? keyspace : found;
           errorLog.clear();
           isLeaderLocal = poll.leader() == localNode;

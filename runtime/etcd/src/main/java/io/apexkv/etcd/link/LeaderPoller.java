@@ -15,6 +15,7 @@ import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
@@ -33,10 +34,13 @@ final class LeaderPoller implements AutoCloseable {
   private Deadline nextLeaderAttempt = Deadline.after(Duration.ZERO);
   private volatile String lastResponder;
 
-  /** The cluster that {@link #newest} belongs to. */
-  private @Nullable ToldIdentity identity;
-
+  // Written under this object's lock, because a replica's table arrives on another thread.
+  private volatile @Nullable LeaderStatus status;
   private UserReport newest = NO_USERS;
+
+  /** The cluster that {@link #newest} belongs to. */
+  private volatile @Nullable ToldIdentity identity;
+
   private int level;
   private int leader;
 
@@ -51,8 +55,7 @@ final class LeaderPoller implements AutoCloseable {
   }
 
   /** Fails if the node neither is nor knows the leader. The next call tries another node. */
-  LeaderStatus ask() throws IOException {
-
+  void ask() throws IOException {
     try {
       ClusterDescription description = nodes.describe();
       lastResponder = nodes.address();
@@ -61,10 +64,31 @@ final class LeaderPoller implements AutoCloseable {
       if (address != null && leader != description.node() && nextLeaderAttempt.hasPassed()) {
         description = describeLeader(address);
       }
-      return statusOf(description);
+      update(description);
     } catch (IOException failed) {
       throw new IOException(nodes.failOver() + ": " + failed.getMessage(), failed);
     }
+  }
+
+  /** The result of the last successful {@link #ask}, with the newest users. Thread-safe. */
+  LeaderStatus status() {
+    return Objects.requireNonNull(status);
+  }
+
+  /** Takes a replica's table if it is newer. Fails if the two can't be compared. Thread-safe. */
+  synchronized void adopt(ReplicaUserPoller.Report replica) {
+    if (replica.users().isMissing() || isOtherCluster(replica.cluster())) {
+      throw new IllegalStateException("the node does not know this cluster's users");
+    }
+    if (replica.users().version() > newest.version()) {
+      newest = replica.users();
+      status = status().withUsers(newest);
+    }
+  }
+
+  private boolean isOtherCluster(ToldIdentity other) {
+    ToldIdentity own = identity;
+    return own != null && own.excludes(other);
   }
 
   /** The election timeout of the node that has answered the last {@link #ask}. */
@@ -99,7 +123,7 @@ final class LeaderPoller implements AutoCloseable {
         == ClientAnswer.INDEX;
   }
 
-  private LeaderStatus statusOf(ClusterDescription description) throws IOException {
+  private void update(ClusterDescription description) throws IOException {
     ClusterDescription.GroupStatus group = groupOf(description);
     if (group.leader() == 0 || (group.leader() != description.node() && !reachesLeader())) {
       throw new IOException("the node knows no leader");
@@ -109,26 +133,28 @@ final class LeaderPoller implements AutoCloseable {
     if (report.isMissing()) {
       throw new IOException("the node does not know its users yet");
     }
-    boolean isOtherCluster = identity != null && identity.excludes(ToldIdentity.of(description));
-    if (isOtherCluster || report.version() > newest.version()) {
-      newest = report;
-    }
+    boolean isOtherCluster = isOtherCluster(ToldIdentity.of(description));
     if (isOtherCluster || !FeatureGate.ETCD_USERS.isOpenAt(level)) { // a level never falls
       level = nodes.connection().map().map().level();
     }
-    identity = ToldIdentity.of(description);
     nodes.useMembers(description);
-    long cluster = clusterOf(description);
-    return new LeaderStatus(
-        askedNanos,
-        cluster,
-        group.term(),
-        group.commit(),
-        group.applied(),
-        newest.table(),
-        newest.version(),
-        level,
-        nodes.addresses());
+    synchronized (this) {
+      if (isOtherCluster || report.version() > newest.version()) {
+        newest = report;
+      }
+      identity = ToldIdentity.of(description);
+      status =
+          new LeaderStatus(
+              askedNanos,
+              clusterOf(description),
+              group.term(),
+              group.commit(),
+              group.applied(),
+              newest.table(),
+              newest.version(),
+              level,
+              nodes.addresses());
+    }
   }
 
   static long clusterOf(ClusterDescription description) {

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.link;
 
+import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.users.UserTable;
 import java.util.List;
 
@@ -21,4 +22,18 @@ public record LeaderStatus(
     UserTable users,
     long usersVersion,
     int level,
-    List<String> nodes) {}
+    List<String> nodes) {
+
+  LeaderStatus withUsers(UserReport report) {
+    return new LeaderStatus(
+        askedNanos,
+        cluster,
+        term,
+        index,
+        appliedIndex,
+        report.table(),
+        report.version(),
+        level,
+        nodes);
+  }
+}

@@ -27,7 +27,12 @@ public record LeaderTimeouts(Duration election) {
     return atLeast(3, 4);
   }
 
-  /** Until the user table is too old to authorize a call. */
+  /** Until calls wait for a newer user table. */
+  public Duration freshUsers() {
+    return atLeast(1, 1);
+  }
+
+  /** Until new calls are refused instead. */
   public Duration users() {
     return atLeast(10, 10);
   }

@@ -11,6 +11,7 @@ import io.apexkv.client.history.KeyInterval;
 import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.Status;
@@ -74,6 +75,9 @@ final class EtcdCall<R> {
 
   /** Whether a long-lived call needs no permission. */
   boolean isPublic;
+
+  /** Whether the call only renews leases, which must not wait for a current user table. */
+  boolean renewsLeases;
 
   /** The id of the etcd user that has logged in, who outlasts a change of password; else 0. */
   private int etcdUser;
@@ -146,13 +150,23 @@ final class EtcdCall<R> {
     reserve(overheadBytes());
   }
 
+  /** Runs an action that the caller's permissions decide on, once the user table is current. */
+  void withCurrentUsers(Runnable action) {
+    if (served.userGate.isOpen()) {
+      action.run();
+    } else {
+      served.userGate.await(
+          () -> run(hasEnded ? () -> {} : action), () -> end(EtcdErrors.NO_CLUSTER));
+    }
+  }
+
   private int overheadBytes() {
     return OVERHEAD_BYTES + caller.token().length() + caller.url().length();
   }
 
   /**
-   * Lets a read-only call use a replica and the last known users during an outage, if the endpoint
-   * allows that.
+   * Lets a read-only call use a replica and its users during an outage, if the endpoint allows
+   * that.
    */
   void allowStaleReads(boolean isSerializable) {
     staleReads = isSerializable ? served.serializableReads : null;
@@ -276,11 +290,35 @@ final class EtcdCall<R> {
     refuseIf(staleReads != null || served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
     CallerAuthorizer authorizer = authorizer();
     refuseIf(authorizer.allows(request) ? null : authorizer.denial());
+    Completion checked = renewsLeases ? completion : reauthorizing(request, authorizer, completion);
     if (authorizer.sharesLeases()) {
-      new LeaseAccess(this).submit(request, completion);
+      new LeaseAccess(this).submit(request, checked);
     } else {
-      submitUnchecked(request, completion);
+      submitUnchecked(request, checked);
     }
+  }
+
+  /** A delayed request can return data from after its caller has lost its access. */
+  private Completion reauthorizing(
+      ClientRequest request, CallerAuthorizer before, Completion completion) {
+    UserTable users = served.leaderStatus().users();
+    ClientRequest read = request.isWrite() ? null : request.copyOfHistory();
+    Completion check =
+        outcome -> {
+          if (outcome instanceof Outcome.Value && !served.leaderStatus().users().equals(users)) {
+            CallerAuthorizer now = authorizer();
+            if (read != null) {
+              refuseIf(now.allows(read) ? null : now.denial());
+            } else if (!now.covers(before)) {
+              completion.completed(new Outcome.Unknown("the caller has lost a permission"));
+              return;
+            }
+          }
+          completion.completed(outcome);
+        };
+    return staleReads != null // which pass the gate before they choose between two responses
+        ? check
+        : served.userGate.guard(request, outcome -> run(() -> check.completed(outcome)));
   }
 
   /** The keyspace with the endpoint's permissions, for what the service authorizes itself. */

@@ -208,7 +208,16 @@ public final class EtcdServices {
           meter.accept(call);
           call.admit(outlastsOutages);
           authorize.accept(call.authorizer());
-          return opener.apply(call);
+          Consumer<Q> handler = opener.apply(call);
+          if (outlastsOutages || call.renewsLeases) {
+            return handler;
+          }
+          return request ->
+              call.withCurrentUsers(
+                  () -> {
+                    authorize.accept(call.authorizer());
+                    handler.accept(request);
+                  });
         };
     methods.put(method.getFullMethodName(), method);
     openers.put(method, admitting);

@@ -15,6 +15,7 @@ final class KeepAliveCall {
     this.call = call;
     window = new RequestWindow(call);
     call.markLongLived();
+    call.renewsLeases = true;
     call.onAccessChange = CallerAuthorizer::requireAccess;
     call.onHalfClose =
         () -> {

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
-import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistorySender;
@@ -20,13 +19,11 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -55,6 +52,7 @@ final class ServiceContext {
   final SendBufferBudget sendBuffers;
   final MemberDirectory members;
   final AuthSettings auth;
+  final UserTableGate userGate;
 
   /** The key of each call that waits for a lock or an election. */
   final Multiset<ByteString> candidateKeys = HashMultiset.create();
@@ -75,9 +73,6 @@ final class ServiceContext {
   private final List<SubmittedRequest> unsent = new ArrayList<>();
   private final WriteThrottle writeThrottle = new WriteThrottle(this::send, this::doWatchesLag);
 
-  /** Events wait here while the user table is stale, because a watcher may have lost its access. */
-  private final Queue<Runnable> heldHubResponses = new ArrayDeque<>();
-
   private final ClusterAccess link;
   private final Retention retention;
   private final long usersTimeoutNanos;
@@ -88,6 +83,7 @@ final class ServiceContext {
   private WatchHub hub;
   private AutoCompactor compactor;
   private HistoryHolds holds;
+  private long lastAskedNanos;
   private long silentTicks;
   private long pendingWrites;
   private long failedWrites;
@@ -102,8 +98,9 @@ final class ServiceContext {
       @Nullable LocalMember local) {
     this.local = local;
     Supplier<String> replica = local == null ? link::lastResponder : local.settings()::address;
+    userGate = new UserTableGate(link, scheduler, this::leaderStatus, replica, this::refresh);
     serializableReads =
-        settings.allowsStaleReads() ? new SerializableReads(this::send, replica) : null;
+        settings.allowsStaleReads() ? new SerializableReads(this::sendGuarded, replica) : null;
     watchReads =
         settings.allowsStaleReads() ? new SerializableReads(this::sendForHub, replica) : null;
     this.members = members;
@@ -125,6 +122,7 @@ final class ServiceContext {
             ticksOf(timeouts.streams()));
     keyspace = link.keyspace();
     leaderStatus = link.leaderStatus();
+    lastAskedNanos = leaderStatus.askedNanos();
     hub = newHub();
     compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
     holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
@@ -230,6 +228,10 @@ final class ServiceContext {
     }
   }
 
+  private void sendGuarded(ClientRequest request, Completion completion) {
+    send(request, userGate.guard(request, completion));
+  }
+
   /** Batches the requests of the current event loop task, to wake the client's thread once. */
   private void send(ClientRequest request, Completion completion) {
     pendingWrites += request.isWrite() ? 1 : 0;
@@ -290,17 +292,14 @@ final class ServiceContext {
   }
 
   private void sendForHub(ClientRequest request, Completion completion) {
-    link.watchSender()
-        .submit(request, outcome -> later(() -> completeHubRequest(request, completion, outcome)));
-  }
-
-  private void completeHubRequest(ClientRequest request, Completion completion, Outcome outcome) {
-    if (knowsUsers() || request.readFrom() == ReadFrom.STALE) {
-      completion.completed(outcome);
-      writeThrottle.drain();
-    } else {
-      heldHubResponses.add(() -> completion.completed(outcome));
-    }
+    Completion guarded =
+        userGate.guard(
+            request,
+            outcome -> {
+              completion.completed(outcome);
+              writeThrottle.drain();
+            });
+    link.watchSender().submit(request, outcome -> later(() -> guarded.completed(outcome)));
   }
 
   private void tick() {
@@ -308,27 +307,12 @@ final class ServiceContext {
       return;
     }
     scheduler.schedule(TICK, this::tick); // first, so that an exception does not end the ticks
-    LeaderStatus before = leaderStatus;
-    int linked = link.keyspace(); // first, so that the users are at least as new
-    leaderStatus = link.leaderStatus();
-    silentTicks = leaderStatus.askedNanos() == before.askedNanos() ? silentTicks + 1 : 0;
-    leaderChanges += leaderStatus.term() == before.term() ? 0 : 1;
-    if (linked != keyspace) {
-      List.copyOf(longLivedCalls.keySet()).forEach(call -> call.end(EtcdErrors.NO_KEYSPACE));
-      keyspace = linked;
-      hub = newHub();
-      compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
-      holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
-      authorizers.clear();
-    }
-    if (!leaderStatus.users().equals(before.users())) {
-      authorizers.clear();
-      recheckCalls(true);
-    } else if (!hasLeader()) {
+    long askedNanos = link.leaderStatus().askedNanos();
+    silentTicks = askedNanos == lastAskedNanos ? silentTicks + 1 : 0;
+    lastAskedNanos = askedNanos;
+    refresh();
+    if (!hasLeader()) {
       recheckCalls(false);
-    }
-    while (knowsUsers() && !heldHubResponses.isEmpty()) {
-      heldHubResponses.remove().run();
     }
     if (serializableReads != null && watchReads != null) {
       watchReads.tick(silentTicks >= STALE_READ_TICKS);
@@ -342,6 +326,27 @@ final class ServiceContext {
     if (FeatureGate.HISTORY_HOLDS.isOpenAt(leaderStatus.level())) {
       holds.tick();
     }
+  }
+
+  /** Takes over the link's keyspace and users. */
+  private void refresh() {
+    LeaderStatus before = leaderStatus;
+    int linked = link.keyspace(); // first, so that the users are at least as new
+    leaderStatus = link.leaderStatus();
+    leaderChanges += leaderStatus.term() == before.term() ? 0 : 1;
+    if (linked != keyspace) {
+      List.copyOf(longLivedCalls.keySet()).forEach(call -> call.end(EtcdErrors.NO_KEYSPACE));
+      keyspace = linked;
+      hub = newHub();
+      compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
+      holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
+      authorizers.clear();
+    }
+    if (!leaderStatus.users().equals(before.users())) {
+      authorizers.clear();
+      recheckCalls(true);
+    }
+    userGate.release();
   }
 
   private void recheckCalls(boolean haveUsersChanged) {

@@ -58,14 +58,21 @@ final class WriteService {
   static void transact(TxnRequest request, EtcdCall<TxnResponse> call, int maxOperations) {
     List<HistoryStep> steps = TxnSteps.of(request, maxOperations);
     TxnWriteSet.requireDistinct(request);
-    call.allowStaleReads(isSerializable(request));
-    run(
-        request,
-        steps,
-        call,
-        (replies, results, header) ->
-            replies.fill(TxnResponse.newBuilder(), request, results).setHeader(header),
-        TxnResponse.Builder::build);
+    Runnable transact =
+        () ->
+            run(
+                request,
+                steps,
+                call,
+                (replies, results, header) ->
+                    replies.fill(TxnResponse.newBuilder(), request, results).setHeader(header),
+                TxnResponse.Builder::build);
+    if (isSerializable(request)) {
+      call.allowStaleReads(true);
+      transact.run();
+    } else {
+      call.withCurrentUsers(transact);
+    }
   }
 
   /** Whether it has Ranges only, all of them serializable. Comparisons alone stay linearizable. */
