@@ -68,7 +68,7 @@ final class Guests implements Workload {
     sim.ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
   }
 
-  private static AuthRoleGrantPermissionRequest permission(String prefix) {
+  static AuthRoleGrantPermissionRequest permission(String prefix) {
     return AuthRoleGrantPermissionRequest.newBuilder()
         .setName("guest")
         .setPerm(

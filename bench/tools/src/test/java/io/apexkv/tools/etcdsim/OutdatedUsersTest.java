@@ -20,8 +20,10 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +127,46 @@ class OutdatedUsersTest {
     assertNull(sim.audit.get("other/early"));
     assertNull(sim.audit.get("other/cancelled"));
     assertEquals(Status.OK, late.status);
+  }
+
+  @Test
+  void aWriteSucceedsAlthoughAnotherPermissionIsLost() {
+    sim.ask(AuthGrpc.getRoleGrantPermissionMethod(), Guests.permission(Guests.PREFIX));
+    sim.run(1_000);
+    away.isolate();
+    var put = call(KVGrpc.getPutMethod(), Watchers.put(Guests.PREFIX, ""));
+    revokeAndWriteSecret();
+    sim.cluster.heal();
+    sim.run(10_000);
+    assertEquals(Status.OK, put.status);
+  }
+
+  @Test
+  void aStoppingEndpointStillReleasesItsResponses() {
+    away.isolate();
+    var put = call(KVGrpc.getPutMethod(), Watchers.put(KEY, ""));
+    sim.run(100);
+    away.services.stop();
+    sim.run(1_500);
+    sim.cluster.heal();
+    sim.run(5_000);
+    assertEquals(Status.OK, put.status);
+  }
+
+  @Test
+  void heldResponsesAreBounded() {
+    Simulation small = new Simulation(1, Duration.ofMillis(150), 1 << 20);
+    SimulatedEndpoint endpoint = small.endpoints.getLast();
+    small.ask(KVGrpc.getPutMethod(), Watchers.put(KEY, "x".repeat(40_000)));
+    endpoint.pausePolls(60_000);
+    small.run(2_000);
+    var calls =
+        Stream.generate(() -> endpoint.call(KVGrpc.getRangeMethod(), ROOT, READ))
+            .limit(100)
+            .toList();
+    small.run(2_000);
+    long held = calls.stream().filter(SimulatedCall::isOpen).count();
+    assertTrue(held > 20 && held < 30, held + " responses");
   }
 
   @Test

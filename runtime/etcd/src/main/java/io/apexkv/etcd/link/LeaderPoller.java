@@ -123,12 +123,29 @@ final class LeaderPoller implements AutoCloseable {
         == ClientAnswer.INDEX;
   }
 
+  private boolean isAfterGap(long nowNanos) {
+    LeaderStatus last = status;
+    return last != null && nowNanos - last.askedNanos() >= RESPONSE_TIMEOUT.toNanos();
+  }
+
+  /** A leader that was paused names itself until it hears of its successor. */
+  private boolean stillLeads() throws IOException {
+    if (!reachesLeader()) {
+      return false;
+    }
+    ClusterDescription again = nodes.describe();
+    return groupOf(again).leader() == again.node();
+  }
+
   private void update(ClusterDescription description) throws IOException {
+    long askedNanos = System.nanoTime();
     ClusterDescription.GroupStatus group = groupOf(description);
     if (group.leader() == 0 || (group.leader() != description.node() && !reachesLeader())) {
       throw new IOException("the node knows no leader");
     }
-    long askedNanos = System.nanoTime();
+    if (group.leader() == description.node() && isAfterGap(askedNanos) && !stillLeads()) {
+      throw new IOException("the node no longer leads");
+    }
     UserReport report = nodes.connection().users();
     if (report.isMissing()) {
       throw new IOException("the node does not know its users yet");

@@ -27,12 +27,12 @@ public record LeaderTimeouts(Duration election) {
     return atLeast(3, 4);
   }
 
-  /** Until calls wait for a newer user table. */
+  /** Until the user table is so old that calls wait for a newer one. */
   public Duration freshUsers() {
     return atLeast(1, 1);
   }
 
-  /** Until new calls are refused instead. */
+  /** Until the user table is so old that calls are refused without a wait. */
   public Duration users() {
     return atLeast(10, 10);
   }

@@ -21,7 +21,8 @@ final class ReplicaUserPoller implements AutoCloseable {
 
   private final ClusterClient node;
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("etcd-users").factory());
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("etcd-replica-poll").factory());
 
   ReplicaUserPoller(List<String> seeds) {
     node = new ClusterClient(seeds, LeaderPoller.RESPONSE_TIMEOUT, (_, _) -> true);
@@ -35,11 +36,15 @@ final class ReplicaUserPoller implements AutoCloseable {
     if (!address.equals(node.address())) {
       node.switchTo(address);
     }
-    try {
-      return new Report(ToldIdentity.of(node.describe()), node.connection().users());
-    } catch (IOException failed) {
-      node.close();
-      throw new UncheckedIOException(failed);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return new Report(ToldIdentity.of(node.describe()), node.connection().users());
+      } catch (IOException failed) {
+        node.close();
+        if (attempt == 2) { // the first may have used a connection from an earlier outage
+          throw new UncheckedIOException(failed);
+        }
+      }
     }
   }
 

@@ -208,19 +208,27 @@ final class CallerAuthorizer {
 
   /** Whether a request may be sent. It sets the request's owner, too. */
   boolean allows(ClientRequest request) {
+    return allows(request.historyPayload());
+  }
+
+  /** For the payload of a request, which may have been sent by now. */
+  boolean allows(ByteBuffer payload) {
     if (permissions.isUnlimited()) {
       return true;
     }
-    RevisionRequest parsed = parse(request);
+    RevisionRequest parsed = parse(payload);
     int owner = RevisionAuthorizer.owner(permissions, user.id(), parsed);
-    request.historyPayload().putInt(RevisionRequest.OWNER_AT, owner);
+    payload.putInt(RevisionRequest.OWNER_AT, owner);
     return etcdPermissions == null
         ? checker.refusal(permissions, parsed) == null
         : allowsByEtcdRules(parsed.clause());
   }
 
   static RevisionRequest parse(ClientRequest request) {
-    ByteBuffer payload = request.historyPayload();
+    return parse(request.historyPayload());
+  }
+
+  private static RevisionRequest parse(ByteBuffer payload) {
     RevisionRequest parsed = new RevisionRequest();
     if (!parsed.set(payload, 0, payload.capacity())) {
       throw new IllegalArgumentException("the request is not one whole clause");

@@ -16,6 +16,7 @@ import io.apexkv.kernel.wire.FeatureGate;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -150,14 +151,20 @@ final class EtcdCall<R> {
     reserve(overheadBytes());
   }
 
-  /** Runs an action that the caller's permissions decide on, once the user table is current. */
+  /** Runs an action once the user table is current. If that times out, the call fails. */
   void withCurrentUsers(Runnable action) {
     if (served.userGate.isOpen()) {
       action.run();
-    } else {
-      served.userGate.await(
-          () -> run(hasEnded ? () -> {} : action), () -> end(EtcdErrors.NO_CLUSTER));
+      return;
     }
+    served.userGate.await(
+        isCurrent -> {
+          if (!isCurrent) {
+            end(EtcdErrors.NO_CLUSTER);
+          } else if (!hasEnded) {
+            run(action);
+          }
+        });
   }
 
   private int overheadBytes() {
@@ -290,7 +297,7 @@ final class EtcdCall<R> {
     refuseIf(staleReads != null || served.knowsUsers() ? null : EtcdErrors.NO_CLUSTER);
     CallerAuthorizer authorizer = authorizer();
     refuseIf(authorizer.allows(request) ? null : authorizer.denial());
-    Completion checked = renewsLeases ? completion : reauthorizing(request, authorizer, completion);
+    Completion checked = reauthorizing(request, completion);
     if (authorizer.sharesLeases()) {
       new LeaseAccess(this).submit(request, checked);
     } else {
@@ -299,26 +306,21 @@ final class EtcdCall<R> {
   }
 
   /** A delayed request can return data from after its caller has lost its access. */
-  private Completion reauthorizing(
-      ClientRequest request, CallerAuthorizer before, Completion completion) {
+  private Completion reauthorizing(ClientRequest request, Completion completion) {
     UserTable users = served.leaderStatus().users();
-    ClientRequest read = request.isWrite() ? null : request.copyOfHistory();
-    Completion check =
-        outcome -> {
-          if (outcome instanceof Outcome.Value && !served.leaderStatus().users().equals(users)) {
-            CallerAuthorizer now = authorizer();
-            if (read != null) {
-              refuseIf(now.allows(read) ? null : now.denial());
-            } else if (!now.covers(before)) {
-              completion.completed(new Outcome.Unknown("the caller has lost a permission"));
-              return;
-            }
-          }
-          completion.completed(outcome);
-        };
-    return staleReads != null // which pass the gate before they choose between two responses
-        ? check
-        : served.userGate.guard(request, outcome -> run(() -> check.completed(outcome)));
+    ByteBuffer payload = request.historyPayload();
+    boolean isWrite = request.isWrite();
+    return outcome -> {
+      if (!(outcome instanceof Outcome.Value)
+          || served.leaderStatus().users().equals(users)
+          || authorizer().allows(payload)) {
+        completion.completed(outcome);
+      } else if (isWrite) {
+        completion.completed(new Outcome.Unknown("the caller has lost its permission"));
+      } else {
+        refuseIf(authorizer().denial());
+      }
+    };
   }
 
   /** The keyspace with the endpoint's permissions, for what the service authorizes itself. */
@@ -329,7 +331,8 @@ final class EtcdCall<R> {
   private void submitUnchecked(ClientRequest request, Completion completion) {
     Completion guarded = outcome -> run(() -> completion.completed(outcome));
     if (staleReads == null) {
-      served.submit(request, guarded, () -> hasEnded ? 0 : replies.millisLeft());
+      Completion gated = renewsLeases ? guarded : served.userGate.guard(request, guarded);
+      served.submit(request, gated, () -> hasEnded ? 0 : replies.millisLeft());
     } else {
       staleReads.submit(request, guarded);
     }

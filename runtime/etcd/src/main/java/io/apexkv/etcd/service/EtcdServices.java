@@ -209,8 +209,8 @@ public final class EtcdServices {
           call.admit(outlastsOutages);
           authorize.accept(call.authorizer());
           Consumer<Q> handler = opener.apply(call);
-          if (outlastsOutages || call.renewsLeases) {
-            return handler;
+          if (outlastsOutages || call.renewsLeases || name.equals("Txn")) {
+            return handler; // a Txn waits by itself, unless it is serializable
           }
           return request ->
               call.withCurrentUsers(

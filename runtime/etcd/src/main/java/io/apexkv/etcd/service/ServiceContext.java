@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistorySender;
@@ -74,6 +75,7 @@ final class ServiceContext {
   private final WriteThrottle writeThrottle = new WriteThrottle(this::send, this::doWatchesLag);
 
   private final ClusterAccess link;
+  private final Supplier<String> replica;
   private final Retention retention;
   private final long usersTimeoutNanos;
   final int maxRequestBytes;
@@ -97,8 +99,10 @@ final class ServiceContext {
       MemberDirectory members,
       @Nullable LocalMember local) {
     this.local = local;
-    Supplier<String> replica = local == null ? link::lastResponder : local.settings()::address;
-    userGate = new UserTableGate(link, scheduler, this::leaderStatus, replica, this::refresh);
+    replica = local == null ? link::lastResponder : local.settings()::address;
+    userGate =
+        new UserTableGate(
+            link, scheduler, this::leaderStatus, this::refresh, settings.memoryBytes());
     serializableReads =
         settings.allowsStaleReads() ? new SerializableReads(this::sendGuarded, replica) : null;
     watchReads =
@@ -228,8 +232,15 @@ final class ServiceContext {
     }
   }
 
-  private void sendGuarded(ClientRequest request, Completion completion) {
-    send(request, userGate.guard(request, completion));
+  /** Sends a read, whose response passes the {@link UserTableGate}. */
+  void sendGuarded(ClientRequest request, Completion completion) {
+    send(request, guard(request, completion));
+  }
+
+  private Completion guard(ClientRequest request, Completion completion) {
+    return request.readFrom() == ReadFrom.STALE
+        ? userGate.guardStale(replica.get(), completion)
+        : userGate.guard(request, completion);
   }
 
   /** Batches the requests of the current event loop task, to wake the client's thread once. */
@@ -293,7 +304,7 @@ final class ServiceContext {
 
   private void sendForHub(ClientRequest request, Completion completion) {
     Completion guarded =
-        userGate.guard(
+        guard(
             request,
             outcome -> {
               completion.completed(outcome);
@@ -303,10 +314,11 @@ final class ServiceContext {
   }
 
   private void tick() {
+    scheduler.schedule(TICK, this::tick); // first, so that an exception does not end the ticks
     if (isStopping) {
+      refresh(); // for the calls that drain
       return;
     }
-    scheduler.schedule(TICK, this::tick); // first, so that an exception does not end the ticks
     long askedNanos = link.leaderStatus().askedNanos();
     silentTicks = askedNanos == lastAskedNanos ? silentTicks + 1 : 0;
     lastAskedNanos = askedNanos;
@@ -328,7 +340,7 @@ final class ServiceContext {
     }
   }
 
-  /** Takes over the link's keyspace and users. */
+  /** Copies the link's keyspace and users, and releases what waits for them. */
   private void refresh() {
     LeaderStatus before = leaderStatus;
     int linked = link.keyspace(); // first, so that the users are at least as new

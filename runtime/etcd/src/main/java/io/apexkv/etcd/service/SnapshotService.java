@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.HistorySender;
 import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.kernel.users.Permission;
 import io.etcd.jetcd.api.SnapshotRequest;
@@ -75,11 +76,8 @@ final class SnapshotService {
 
     private void read(ClientRequest request, Completion completion) {
       SerializableReads reads = served.serializableReads;
-      if (reads == null) {
-        link.submit(request, completion);
-      } else {
-        served.later(() -> reads.submit(request, completion));
-      }
+      HistorySender sender = reads == null ? served::sendGuarded : reads::submit;
+      served.later(() -> sender.submit(request, completion));
     }
 
     private EtcdAuth users() {

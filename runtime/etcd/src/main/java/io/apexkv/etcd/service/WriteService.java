@@ -71,7 +71,11 @@ final class WriteService {
       call.allowStaleReads(true);
       transact.run();
     } else {
-      call.withCurrentUsers(transact);
+      call.withCurrentUsers(
+          () -> {
+            call.authorizer().requireAdmission();
+            transact.run();
+          });
     }
   }
 
