@@ -35,7 +35,7 @@ public interface Host {
   /** Delivers requests of this connection again. */
   void resumeReading(long connection);
 
-  /** Closes a client connection once the replies already given to the host are written. */
+  /** Closes a client connection once its earlier replies are written. Later ones are dropped. */
   void closeConnection(long connection);
 
   /**

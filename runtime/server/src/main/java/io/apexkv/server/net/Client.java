@@ -84,6 +84,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** Nothing more is delivered; when nothing is owed any more, the connection closes. */
   private boolean finishing;
 
+  /** Whether an answer was skipped or a permission lost, so that no later answer may be sent. */
+  private boolean dropsReplies;
+
   /** The answer after all others, if the client is to be told why its connection closes. */
   private @Nullable ErrorWord farewell;
 
@@ -326,6 +329,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** Effect: one whole answer. */
   void reply(ByteBuffer frame, int offset, int length) {
+    if (dropsReplies) {
+      return;
+    }
     if (audit != null) {
       audit.answer(frame, offset, length);
     }
@@ -372,6 +378,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     clients.logFailure(
         link, "an answer came too late or found no memory, or its user has lost a right");
     owed = 0;
+    dropsReplies = true;
     finish();
     clients.deliverLater(link);
   }

@@ -223,6 +223,21 @@ class ClientConnectionsTest {
   }
 
   @Test
+  void noReplyFollowsTheOrderToClose() throws Exception {
+    node.kernel.holding = true;
+    client.send(RawSocketClient.ping(1));
+    node.kernel.await(line -> line.startsWith("request 1 #1"));
+    ByteBuffer answer = ByteBuffer.allocate(ClientFrame.HEADER_BYTES);
+    ClientFrame.header(answer, 0, ClientAnswer.OK, 0, 1, 0, 1);
+    node.kernel.post(
+        host -> {
+          host.closeConnection(1);
+          host.reply(1, answer, 0, ClientFrame.HEADER_BYTES);
+        });
+    assertTrue(client.ends());
+  }
+
+  @Test
   void aResetConnectionIsClosedForTheKernelOnce() throws Exception {
     client.send(RawSocketClient.ping(1));
     client.read();
