@@ -88,6 +88,14 @@ public record Timing(
     return Math.min(OVERDUE_TIMEOUTS * electionTimeoutNanos, MOST_OVERDUE_NANOS);
   }
 
+  /**
+   * How long a server or an etcd endpoint may still use a user table that was replaced. It is
+   * longer than a heartbeat interval, in which a follower learns of the commit.
+   */
+  public static long userGraceNanos(long electionTimeoutNanos) {
+    return Math.max(1_000 * MILLI, electionTimeoutNanos / 2);
+  }
+
   /** The same with other clocks of gossip. */
   public Timing with(GossipTiming other) {
     return new Timing(electionTimeoutNanos, heartbeatNanos, other, scrubNanos, readLeases);

@@ -12,6 +12,7 @@ import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -69,12 +70,19 @@ public final class Membership {
     levels.recovered(
         wal.notes().mapCommitIndex() > 0
             || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
+    enableFencing();
     users.recovered(
         Math.max(wal.notes().mapCommitIndex(), wal.notes().restrictionIndex()),
         wal.notes().isAccessRestricted(),
         wal.notes().isAccessOpen());
     updateGossip();
     gossip.begin(nowNanos, bootCounter);
+  }
+
+  private void enableFencing() {
+    if (wal.notes().allows(FeatureGate.USER_FENCING)) {
+      users.fence().enable();
+    }
   }
 
   private void updateGossip() {
@@ -111,6 +119,7 @@ public final class Membership {
       tickAtNanos = nowNanos;
     }
     saveIdentity();
+    enableFencing();
     if (users.version() > 0) {
       wal.notes().hasUsers();
       noteCommitted(users.version());

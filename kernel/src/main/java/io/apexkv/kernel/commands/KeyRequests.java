@@ -224,9 +224,6 @@ public final class KeyRequests implements CommandHandler {
    */
   private void readAcross(Request request, Clauses clauses, int offset, int length) {
     GroupService first = services.get(placement.groupOf(request.keyHash));
-    if (routes.refusesOutdated(request, first)) {
-      return;
-    }
     if (request.ordered()
         || (!request.forwarded() && first.raft().isLeader())
         || routes.lead(request, first.number(), true, clauses.buffer(), offset, length) != null) {

@@ -9,11 +9,13 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Connection;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.replica.UserFence;
 import io.apexkv.kernel.route.Forwards;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Retry;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.txn.StepCalls;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Forward;
 import io.apexkv.kernel.wire.FrameError;
@@ -34,6 +36,7 @@ public final class Requests implements PeerReceiver, Retry {
   private final Forwards forwards;
   private final ReplicaReads replicaReads;
   private final StepCalls steps;
+  private final UserFence fence;
   private final Authorizer authorizer;
   private final KeyRequests keys;
   private final List<CommandHandler> others;
@@ -53,6 +56,7 @@ public final class Requests implements PeerReceiver, Retry {
       Forwards forwards,
       ReplicaReads replicaReads,
       StepCalls steps,
+      UserFence fence,
       Authorizer authorizer,
       KeyRequests keys,
       List<CommandHandler> others) {
@@ -63,6 +67,7 @@ public final class Requests implements PeerReceiver, Retry {
     this.forwards = forwards;
     this.replicaReads = replicaReads;
     this.steps = steps;
+    this.fence = fence;
     this.authorizer = authorizer;
     this.keys = keys;
     this.others = others;
@@ -122,10 +127,22 @@ public final class Requests implements PeerReceiver, Retry {
           && admission.connection(-peer) != null) {
         begin(-peer, forward, PeerFrame.term(buffer, offset), buffer, frame, frameBytes);
         request.stream = Forward.stream(buffer, body);
-        handle(buffer, frame, frameBytes);
+        if (!answers.refuses(request, fencingError(PeerFrame.usersIndex(buffer, offset)))) {
+          handle(buffer, frame, frameBytes);
+        }
       }
     }
     return null;
+  }
+
+  /**
+   * The error for a request that an outdated user table has authorized, or null. A transaction's
+   * steps are exempt, because its locks must be released.
+   */
+  private @Nullable String fencingError(long usersIndex) {
+    return fence.rejects(usersIndex) && request.command != ClientCommand.TXN_STEP
+        ? "BUSY: this node had missed a change of the users; send the request again"
+        : null;
   }
 
   /** Whether a peer's frame was sent to this boot of the node, and comes for the first time. */

@@ -187,7 +187,6 @@ public final class Kernel implements Inputs {
   public void missed(long nowNanos, long missedNanos) {
     groups.missed(nowNanos, missedNanos);
     storage.diskWatch.missed(missedNanos);
-    replicas.users.missed(missedNanos);
   }
 
   @Override

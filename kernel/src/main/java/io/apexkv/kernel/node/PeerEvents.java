@@ -66,6 +66,7 @@ final class PeerEvents implements PeerListener {
             cluster.levels,
             links,
             cluster.rollbackGuard);
+    router.onMinUsersIndex(frontend::fenceUsers);
   }
 
   void flush(long nowNanos) {

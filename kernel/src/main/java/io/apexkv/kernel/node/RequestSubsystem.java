@@ -31,9 +31,11 @@ import io.apexkv.kernel.commands.TxnStepRequests;
 import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.UserFence;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.route.Backpressure;
 import io.apexkv.kernel.route.Forwards;
@@ -69,6 +71,7 @@ final class RequestSubsystem {
   private final ClientSubsystem clients;
   private final ReplicaSubsystem replicas;
   private final Groups groups;
+  private final Outbox outbox;
 
   /** Whether this flush leaves the committed entries to the next one. */
   private boolean defersApply;
@@ -86,6 +89,7 @@ final class RequestSubsystem {
     this.clients = clients;
     this.replicas = replicas;
     groups = raft.groups;
+    outbox = raft.outbox;
     Config config = node.config();
     KernelClock clock = node.clock();
     Lifecycle life = node.life();
@@ -109,11 +113,9 @@ final class RequestSubsystem {
             admission,
             answers);
     replicaReads =
-        new ReplicaReads(config.timing(), clock, life, services, users, clients.link, admission);
+        new ReplicaReads(config.timing(), clock, life, services, clients.link, admission);
     intake = new Backpressure(clock, life, node.pools(), admission, forwards, replicas.pace);
-    forwards.holdWhile(users::isOutdated);
-    Routes routes =
-        new Routes(life, traces, services, maps, users, forwards, held, admission, answers);
+    Routes routes = new Routes(life, traces, services, maps, forwards, held, admission, answers);
 
     Runnable beginMap = () -> replicas.maker.group(ClusterMap.GROUP);
     Metrics metrics = admission.metrics();
@@ -210,7 +212,17 @@ final class RequestSubsystem {
     Authorizer guard = new Authorizer(limits, maps, users);
     requests =
         new Requests(
-            clock, life, admission, answers, forwards, replicaReads, steps, guard, keys, others);
+            clock,
+            life,
+            admission,
+            answers,
+            forwards,
+            replicaReads,
+            steps,
+            users.fence(),
+            guard,
+            keys,
+            others);
   }
 
   /** Applies, answers and gives up what is due. */
@@ -237,9 +249,7 @@ final class RequestSubsystem {
     storage.diskSpace.applied(usedBytes);
     storage.lsm.served(usedBytes);
     refreshGroupZero();
-    if (!replicas.users.isRejoining()) {
-      watches.flush();
-    }
+    watches.flush();
     cuts.flush();
     replicas.services.revisionReads().flush();
     replicas.services.flushTransactionReads();
@@ -265,7 +275,21 @@ final class RequestSubsystem {
   void refreshGroupZero() {
     replicas.maps.refresh();
     replicas.users.refresh();
+    followUsers();
+  }
+
+  /** Closes the clients' connections at once if a peer's frame fences this node. */
+  void fenceUsers(long minIndex) {
+    if (replicas.users.fence().heard(minIndex)) {
+      followUsers();
+    }
+  }
+
+  /** The index follows the permissions, because a revoked connection forwards nothing more. */
+  private void followUsers() {
     entitlements.refresh();
+    UserFence fence = replicas.users.fence();
+    outbox.setUsersIndexes(fence.forwardIndex(), fence.minIndex());
   }
 
   /** A server that has joined needs a map that knows it. */
@@ -289,9 +313,7 @@ final class RequestSubsystem {
     deadline = Math.min(deadline, replicas.pace.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, replicas.appliers.nextDeadlineNanos());
     deadline = Math.min(deadline, replicas.services.nextDeadlineNanos());
-    if (!replicas.users.isRejoining()) {
-      deadline = Math.min(deadline, watches.nextDeadlineNanos());
-    }
-    return Math.min(deadline, replicas.keyspaces.nextDeadlineNanos());
+    return Math.min(
+        deadline, Math.min(watches.nextDeadlineNanos(), replicas.keyspaces.nextDeadlineNanos()));
   }
 }

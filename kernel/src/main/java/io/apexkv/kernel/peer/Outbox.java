@@ -98,6 +98,8 @@ public final class Outbox {
   private @Nullable Tunnel openTunnel;
 
   private long logPosition;
+  private long forwardUsersIndex;
+  private long minUsersIndex;
 
   /** An outbox to every member but the node itself; memory is taken with the first frame. */
   public Outbox(Config config) {
@@ -233,6 +235,12 @@ public final class Outbox {
     logPosition = position;
   }
 
+  /** Sets the {@link PeerFrame#usersIndex} of FORWARD, and that of the other frames. */
+  public void setUsersIndexes(long forwardIndex, long minIndex) {
+    forwardUsersIndex = forwardIndex;
+    minUsersIndex = minIndex;
+  }
+
   /** Whether there is a connection to a peer. */
   public boolean isUp(int peer) {
     return isDirect(peer) || slotOf(peer).tunnel != null;
@@ -310,6 +318,8 @@ public final class Outbox {
     int at = carrier.used + envelopeBytes;
     PeerFrame.putHeader(chunk(carrier), at, kind, cluster, group, sender, receiver, term);
     PeerFrame.putLogPosition(chunk(carrier), at, logPosition);
+    PeerFrame.putUsersIndex(
+        chunk(carrier), at, kind == PeerFrame.FORWARD ? forwardUsersIndex : minUsersIndex);
     return at + PeerFrame.HEADER_BYTES;
   }
 

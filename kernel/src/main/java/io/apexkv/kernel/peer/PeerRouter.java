@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 
 /** Checks the frames of other servers, and gives each to the part of the kernel that it is for. */
 public final class PeerRouter {
@@ -26,6 +27,7 @@ public final class PeerRouter {
   private final PeerReceiver relays;
   private final PeerGate gate;
   private final Crc crc = new Crc();
+  private LongConsumer minUsersIndexListener = _ -> {};
 
   /**
    * @param raft takes messages of Raft, of one group or of all
@@ -71,6 +73,11 @@ public final class PeerRouter {
     this.gate = gate;
   }
 
+  /** The listener gets each minimum {@link PeerFrame#usersIndex}, before the frame's receiver. */
+  public void onMinUsersIndex(LongConsumer listener) {
+    minUsersIndexListener = listener;
+  }
+
   /** Takes one whole frame; null if it was taken, else why it was dropped. */
   public @Nullable FrameError accept(
       long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
@@ -81,7 +88,11 @@ public final class PeerRouter {
     if (!gate.admits(peer, PeerFrame.logPosition(buffer, offset))) {
       return null;
     }
-    return switch (PeerFrame.kind(buffer, offset)) {
+    int kind = PeerFrame.kind(buffer, offset);
+    if (kind != PeerFrame.FORWARD) {
+      minUsersIndexListener.accept(PeerFrame.usersIndex(buffer, offset));
+    }
+    return switch (kind) {
       case PeerFrame.PRE_VOTE,
           PeerFrame.PRE_VOTE_ANSWER,
           PeerFrame.VOTE,

@@ -196,16 +196,6 @@ public final class GroupServices {
     return services.get(group);
   }
 
-  /** Whether this node knows the leader of any group. */
-  boolean hasAnyLeader() {
-    for (int i = services.first(); i >= 0; i = services.next(i)) {
-      if (services.valueAt(i).raft().leaderNode() != 0) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** The service of a group that exists. */
   public GroupService get(long group) {
     return Objects.requireNonNull(services.get(group));

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
@@ -30,7 +31,11 @@ public final class UserService {
 
   private final GroupServices groups;
   private final MapService maps;
-  private final UserCatchUp catchUp;
+  private final KernelClock clock;
+  private final UserFence fence;
+
+  /** Without a leader of group 0, a restarted node serves with its own table after this time. */
+  private final long catchUpTimeoutNanos;
 
   private final ByteBuffer key = ByteBuffer.wrap(KEY);
   private final ValueRef value = new ValueRef();
@@ -51,6 +56,11 @@ public final class UserService {
 
   private boolean isRecovered;
 
+  /** Whether this node has restarted, and has not caught up with group 0 since. */
+  private boolean isBehind;
+
+  private long catchUpDeadlineNanos;
+
   /** The last index of group 0 that the superblock's access flags covered at boot. */
   private long savedIndex;
 
@@ -69,7 +79,9 @@ public final class UserService {
   public UserService(GroupServices groups, MapService maps, KernelClock clock, Timing timing) {
     this.groups = groups;
     this.maps = maps;
-    catchUp = new UserCatchUp(groups, clock, timing);
+    this.clock = clock;
+    catchUpTimeoutNanos = timing.patienceNanos();
+    fence = new UserFence(clock, timing);
   }
 
   /** The item of group 0 with which a restored cluster begins. It fills the buffer. */
@@ -79,7 +91,7 @@ public final class UserService {
 
   /** The newest table that this node has applied; null while it must serve nobody. */
   public @Nullable UserTable table() {
-    return isAwaited || isUnreadable ? null : table;
+    return isAwaited || isUnreadable || fence.isFenced() ? null : table;
   }
 
   /**
@@ -93,6 +105,10 @@ public final class UserService {
   /** The index of the entry that wrote the newest table; 0 if no entry did. */
   public long version() {
     return version;
+  }
+
+  public UserFence fence() {
+    return fence;
   }
 
   /** Whether a new session's id should encode its owner. Older leaders accept no chosen id. */
@@ -120,18 +136,12 @@ public final class UserService {
   /** The log is read. The arguments are from the superblock. */
   public void recovered(long coveredIndex, boolean isAccessRestricted, boolean isAccessOpen) {
     isRecovered = true;
-    catchUp.recovered(isAwaited || coveredIndex > 0);
+    isBehind = isAwaited || coveredIndex > 0;
     savedIndex = coveredIndex;
+    fence.restarted(isAwaited ? coveredIndex : 0);
     wasRestricted = isAccessRestricted;
     wasOpen = isAccessOpen && !isAccessRestricted; // a crash can leave both flags set
-  }
-
-  /** See {@link io.apexkv.kernel.Inputs#missed}. */
-  public void missed(long missedNanos) {
-    GroupService source = groups.find(ClusterMap.GROUP);
-    if (isRecovered && source != null) {
-      catchUp.missed(source.raft(), missedNanos);
-    }
+    catchUpDeadlineNanos = clock.nowNanos() + catchUpTimeoutNanos;
   }
 
   /** Whether the superblock must say that anonymous clients are restricted. */
@@ -156,44 +166,39 @@ public final class UserService {
     return version == 0 ? !wasOpen : wasRestricted && version <= savedIndex && !isRestricted;
   }
 
-  /** Whether the users may have changed while this node was away, and it still waits to learn. */
+  /** Whether this node waits for group 0, because it has or may have missed a change. */
   public boolean isCatchingUp() {
-    return catchUp.isRestarting() || catchUp.isBehindAfterReturn();
-  }
-
-  /**
-   * Whether clients have the permissions of a table that may be outdated, so that their requests
-   * must not reach a leader. A node without a table is exempt, so that a cluster without users
-   * never waits.
-   */
-  public boolean isOutdated() {
-    return version > 0 && !isAwaited && catchUp.isBehind();
-  }
-
-  /** Whether the table is {@linkplain #isOutdated outdated}, and the replicas may get new data. */
-  public boolean isRejoining() {
-    return isOutdated() && catchUp.isBehindAfterReturn();
+    return fence.isFenced() || (isBehind && clock.nowNanos() < catchUpDeadlineNanos);
   }
 
   /** Reads the table again, if entries were applied or a snapshot was loaded. */
   public void refresh() {
-    if (isAwaited && wasOpen && !catchUp.isRestarting()) {
+    if (isAwaited && wasOpen && clock.nowNanos() >= catchUpDeadlineNanos) {
       isAwaited = false; // even if group 0 is corrupt
     }
     GroupService source = groups.find(ClusterMap.GROUP);
-    if (source == null) {
-      return;
-    }
-    boolean isLoaded = !source.raft().view().isLoading();
-    if (isLoaded && source.applied() != seenIndex) {
+    boolean isLoaded = source != null && !source.raft().view().isLoading();
+    if (source != null && isLoaded && source.applied() != seenIndex) {
       seenIndex = source.applied();
       read(source.state().engine());
     }
-    if (isRecovered) {
-      boolean isRead = isLoaded && !maps.isReplaying();
-      catchUp.refresh(source.raft(), isRead);
-      isAwaited = isAwaited && (!isRead || isLost() || catchUp.isRestarting());
+    boolean isReplayed = isRecovered && isLoaded && !maps.isReplaying();
+    if (isReplayed || clock.nowNanos() >= catchUpDeadlineNanos) {
+      fence.applied(seenIndex, version);
     }
+    if (source != null && isReplayed) {
+      follow(source.raft());
+    }
+  }
+
+  private void follow(Group groupZero) {
+    if (groupZero.hasCaughtUp()) {
+      isBehind = false;
+      if (groupZero.leaderNode() != 0) {
+        fence.caughtUp();
+      }
+    }
+    isAwaited = isAwaited && (isLost() || isCatchingUp());
   }
 
   private void read(Engine engine) {

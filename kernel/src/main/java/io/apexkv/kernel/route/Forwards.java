@@ -20,7 +20,6 @@ import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.function.BooleanSupplier;
 
 /**
  * Clients' requests to groups that this node does not lead, or not yet {@linkplain
@@ -68,7 +67,6 @@ public final class Forwards implements RequestRerouter {
   private boolean serving;
 
   private boolean mayUseStreams;
-  private BooleanSupplier isHeld = () -> false;
 
   public Forwards(
       Config config,
@@ -95,11 +93,6 @@ public final class Forwards implements RequestRerouter {
   /** With streams, a connection that waits for a locked key at the leader delays no other. */
   void allowStreams(boolean isAllowed) {
     mayUseStreams = isAllowed;
-  }
-
-  /** While the condition holds, waiting requests are not sent. */
-  public void holdWhile(BooleanSupplier condition) {
-    isHeld = condition;
   }
 
   /** Takes over a request: it is sent now, or waits for a leader. */
@@ -323,7 +316,6 @@ public final class Forwards implements RequestRerouter {
   private boolean isReachable(ForwardLine line) {
     return !line.refuses
         && life.state() != NodeState.RECOVERING
-        && !isHeld.getAsBoolean()
         && !line.awaitsOldLeader
         && groups.group(line.group).leaderNode() == line.leader
         && link.isConnected(line.leader);

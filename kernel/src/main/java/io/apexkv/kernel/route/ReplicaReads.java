@@ -14,7 +14,6 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;
-import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -49,7 +48,6 @@ public final class ReplicaReads {
   private final Lifecycle life;
   private final Admission admission;
   private final GroupServices groups;
-  private final UserService users;
   private final ForwardLink link;
   private final PendingReads reads;
   private final long patienceNanos;
@@ -69,13 +67,11 @@ public final class ReplicaReads {
       KernelClock clock,
       Lifecycle life,
       GroupServices groups,
-      UserService users,
       ForwardLink link,
       Admission admission) {
     this.clock = clock;
     this.life = life;
     this.groups = groups;
-    this.users = users;
     this.link = link;
     this.admission = admission;
     reads = groups.reads();
@@ -121,7 +117,6 @@ public final class ReplicaReads {
     return (flags & ClientFrame.READ_FLAGS) != 0
         && !request.forwarded()
         && life.isServing()
-        && !users.isRejoining()
         && admission.hasRoom(request.bytes);
   }
 

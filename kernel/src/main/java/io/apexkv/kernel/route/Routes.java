@@ -14,11 +14,9 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
-import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 
@@ -36,14 +34,12 @@ public final class Routes {
   private final Forwards forwards;
   private final HeldRequests held;
   private final MapService maps;
-  private final UserService users;
 
   public Routes(
       Lifecycle life,
       TraceQueue traces,
       GroupServices groups,
       MapService maps,
-      UserService users,
       Forwards forwards,
       HeldRequests held,
       Admission admission,
@@ -52,7 +48,6 @@ public final class Routes {
     this.traces = traces;
     this.groups = groups;
     this.maps = maps;
-    this.users = users;
     this.forwards = forwards;
     this.held = held;
     this.admission = admission;
@@ -70,8 +65,6 @@ public final class Routes {
     GroupService named = group(number);
     if (named == null) {
       answers.error(request, "WRONG_GROUP: this node has no group " + number);
-    } else if (users.isRejoining() && refusesOutdated(request, named)) {
-      return null;
     }
     return named;
   }
@@ -99,9 +92,6 @@ public final class Routes {
     }
     GroupService group = groups.get(number);
     group.settleDeposed();
-    if (refusesOutdated(request, group)) {
-      return null;
-    }
     boolean needsRoom = !read && request.command != ClientCommand.TRANSFER_LEADER;
     admission.noteArrival(request, needsRoom && group.raft().isLeader());
     String lost = group.raft().isLeader() ? LostKeys.errorIfBlocked(group.state().engine()) : null;
@@ -125,29 +115,11 @@ public final class Routes {
     } else if (leadsFor(request, group.raft())) {
       return inTurn(request, group, needsRoom, frame, offset, length);
     } else if (request.forwarded() || maps.address(group.raft().leaderNode()).isEmpty()) {
-      answers.error(request, noLeader(number));
+      answers.error(request, "NO_LEADER: group " + number + " has no leader here");
     } else {
       answers.text(request, ClientAnswer.REDIRECT, maps.address(group.raft().leaderNode()));
     }
     return null;
-  }
-
-  /**
-   * Refuses a client's request while its permissions {@linkplain UserService#isOutdated may be
-   * outdated}. If it waited, it could reach a leader before the new permissions arrive.
-   */
-  public boolean refusesOutdated(Request request, GroupService group) {
-    if (request.forwarded() || !users.isOutdated()) {
-      return false;
-    }
-    boolean hasLeader = group.raft().leaderNode() != 0;
-    answers.error(
-        request, hasLeader ? ErrorCause.USERS_LOADING.message() : noLeader(group.number()));
-    return true;
-  }
-
-  private static String noLeader(long group) {
-    return "NO_LEADER: group " + group + " has no leader here";
   }
 
   /** The group, unless the request has to wait for log capacity or a locked key. */

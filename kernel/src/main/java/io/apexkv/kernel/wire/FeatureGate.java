@@ -74,7 +74,9 @@ public enum FeatureGate {
   CLOSED_PEER_PORT(4, Source.MAP, "etcd's authentication also closes the peer port of as-etcd."),
   LEASE_GUARDS(4, Source.MAP, "etcd's permissions on a lease's keys are checked atomically."),
   HISTORY_HOLDS(4, Source.MAP, "A compaction does not end a slow etcd read or snapshot."),
-  LEARNERS(4, Source.MAP, "A learner of as-etcd never votes before it is promoted.");
+  LEARNERS(4, Source.MAP, "A learner of as-etcd never votes before it is promoted."),
+  USER_FENCING(
+      4, Source.SUPERBLOCK, "A node that has missed a change of the users serves no client.");
 
   /** Whose level opens a gate on a node. The superblock follows the map, so tools ask the map. */
   public enum Source {

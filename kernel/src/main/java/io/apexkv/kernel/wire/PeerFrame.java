@@ -79,6 +79,9 @@ public final class PeerFrame {
   /** The log position is in the 48 bits behind version and kind. */
   private static final long POSITION_MASK = (1L << 48) - 1;
 
+  /** The users' index is in the 48 bits before the group. */
+  private static final int GROUP_BITS = 16;
+
   private PeerFrame() {}
 
   /**
@@ -124,6 +127,19 @@ public final class PeerFrame {
     return buffer.getLong(offset + VERSION_KIND) & POSITION_MASK;
   }
 
+  /** Adds a {@link #usersIndex} to a header. Below level 4, it must be 0. */
+  public static void putUsersIndex(ByteBuffer buffer, int offset, long index) {
+    buffer.putLong(offset + GROUP, index << GROUP_BITS | group(buffer, offset));
+  }
+
+  /**
+   * An index of group 0. In a FORWARD, the sender has the users as of that index. In other frames,
+   * the receiver needs them to serve clients.
+   */
+  public static long usersIndex(ByteBuffer buffer, int offset) {
+    return buffer.getLong(offset + GROUP) >>> GROUP_BITS;
+  }
+
   /** Completes a frame of {@code length} bytes, header included: the last step of writing one. */
   public static void seal(ByteBuffer buffer, int offset, int length, Crc crc) {
     buffer.putInt(offset, length);
@@ -165,7 +181,7 @@ public final class PeerFrame {
 
   /** The group; 0 for a frame of the whole node. */
   public static long group(ByteBuffer buffer, int offset) {
-    return buffer.getLong(offset + GROUP);
+    return buffer.getLong(offset + GROUP) & ((1 << GROUP_BITS) - 1);
   }
 
   /** The sending replica, or node. */

@@ -43,7 +43,7 @@ final class FrameIdentity {
         from,
         to,
         frame[KIND],
-        (long) LONG.get(frame, GROUP),
+        groupOf(frame),
         (long) LONG.get(frame, TERM),
         first(frame),
         occurrence,
@@ -67,15 +67,18 @@ final class FrameIdentity {
 
   /** Whether a frame is about the votes or the entries of one group. */
   static boolean isRaftOf(long group, byte[] frame) {
-    return frame[KIND] >= 10 && frame[KIND] < 30 && (long) LONG.get(frame, GROUP) == group;
+    return frame[KIND] >= 10 && frame[KIND] < 30 && groupOf(frame) == group;
   }
 
   private static long of(byte[] frame) {
     if (frame.length < BODY) {
       return frame.length;
     }
-    return Streams.draw(
-        first(frame), frame[KIND], (long) LONG.get(frame, GROUP), (long) LONG.get(frame, TERM), 0);
+    return Streams.draw(first(frame), frame[KIND], groupOf(frame), (long) LONG.get(frame, TERM), 0);
+  }
+
+  private static long groupOf(byte[] frame) {
+    return (long) LONG.get(frame, GROUP) & 0xFFFF; // the users' index comes before it
   }
 
   private static long first(byte[] frame) {

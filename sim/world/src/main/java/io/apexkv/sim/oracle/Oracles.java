@@ -442,7 +442,7 @@ public final class Oracles implements WorldObserver {
         spoken(node.id(), frames, at);
       }
       if (frames.get(at + 9) == APPEND_ANSWER && frames.get(at + BODY) == 1) {
-        int group = (int) frames.getLong(at + 32);
+        int group = frames.getChar(at + 38);
         long index = frames.getLong(at + BODY + 8);
         if (durability.isOn && mode(group) != DurabilityMode.UNSAFE) {
           durability.acknowledges(node.id(), group, index);
@@ -455,7 +455,7 @@ public final class Oracles implements WorldObserver {
   }
 
   private void spoken(int node, ByteBuffer frames, int at) {
-    int group = (int) frames.getLong(at + 32);
+    int group = frames.getChar(at + 38);
     long receiver = frames.getLong(at + 48);
     long term = frames.getLong(at + 56);
     switch (frames.get(at + 9)) {

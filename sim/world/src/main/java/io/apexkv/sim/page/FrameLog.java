@@ -44,7 +44,7 @@ final class FrameLog {
   void add(int from, int to, long sentNanos, long endedNanos, byte[] bytes, Fate fate) {
     ByteBuffer frame = ByteBuffer.wrap(bytes);
     int kind = bytes[9];
-    long group = frame.getLong(32);
+    long group = frame.getChar(38);
     long term = frame.getLong(56);
     long first = 0;
     long second = 0;

@@ -15,7 +15,7 @@ public final class TraceWords {
   public static final int HEAD_BYTES = PeerFrame.HEADER_BYTES + Long.BYTES;
 
   private static final int MESSAGE_KIND = 9;
-  private static final int MESSAGE_GROUP = 32;
+  private static final int MESSAGE_GROUP = 38;
   private static final int MESSAGE_TERM = 56;
 
   private TraceWords() {}
@@ -90,7 +90,7 @@ public final class TraceWords {
     ByteBuffer frame = ByteBuffer.wrap(head);
     return FrameKind.labelOf(frame.get(MESSAGE_KIND))
         + " of group "
-        + frame.getLong(MESSAGE_GROUP)
+        + (int) frame.getChar(MESSAGE_GROUP)
         + " in term "
         + frame.getLong(MESSAGE_TERM)
         + ", "

@@ -21,6 +21,8 @@ import java.util.regex.Pattern;
  *   <li>{@code revoked}: no success relies on a version below the minimum, even after a restart.
  *   <li>{@code no-leak}: each value names its key, and no response has a value that its user may
  *       not read.
+ *   <li>{@code fenced}: no node reveals a value under a table that all its peers had replaced a
+ *       grace period before the value was written: see {@link FenceModel}.
  * </ul>
  */
 final class AuthorizationChecker {
@@ -28,6 +30,7 @@ final class AuthorizationChecker {
   static final String AUTHORIZED = "authorized";
   static final String REVOKED = "revoked";
   static final String NO_LEAK = "no-leak";
+  static final String FENCED = "fenced";
 
   private static final Pattern VALUE = Pattern.compile("<(\\{u}[a-z0-9]+)#([0-9]+)>");
 
@@ -36,6 +39,7 @@ final class AuthorizationChecker {
 
   private final RunContext context;
   private final List<AclModel> all = new ArrayList<>();
+  private final FenceModel fences;
 
   /** The minimum version of each node. The array is copy-on-write. */
   private int[] minVersions;
@@ -53,6 +57,7 @@ final class AuthorizationChecker {
     this.context = context;
     all.add(AclModel.open(context.plan().workload().isDense() ? 2 : 1));
     minVersions = new int[context.world().size() + 1];
+    fences = new FenceModel(context.world());
   }
 
   AclModel newest() {
@@ -76,6 +81,7 @@ final class AuthorizationChecker {
                 Exemption.ROLLED_BACK_USERS, Needs.any(FaultKind.OLD_DISK).test(context.plan()))) {
       minVersions = minVersions.clone();
       minVersions[node] = number;
+      fences.confirmed(node, number);
       context.world().mark(UserFeature.CONFIRMED);
     }
   }
@@ -83,6 +89,7 @@ final class AuthorizationChecker {
   /** A value for a key that is written now. */
   String newValue(String key) {
     minVersionsAtWrite.add(minVersions);
+    fences.valueWritten();
     return "<" + key + "#" + (minVersionsAtWrite.size() - 1) + ">";
   }
 
@@ -121,7 +128,8 @@ final class AuthorizationChecker {
     while (value.find()) {
       String key = value.group(1);
       Predicate<AclModel.UserPermissions> reads = user -> user.mayRead(key);
-      int minVersion = minVersionsAtWrite.get(Integer.parseInt(value.group(2)))[login.node];
+      int number = Integer.parseInt(value.group(2));
+      int minVersion = minVersionsAtWrite.get(number)[login.node];
       require(NO_LEAK, holdsFrom(0, login, reads), login, "reveals the value of " + key);
       require(
           REVOKED,
@@ -131,6 +139,15 @@ final class AuthorizationChecker {
               + key
               + " that was written after it had confirmed table "
               + minVersion);
+      int fence = fences.minVersion(login.node, number);
+      require(
+          FENCED,
+          holdsFrom(fence, login, reads),
+          login,
+          "reveals a value of "
+              + key
+              + " that was written long after its peers had table "
+              + fence);
     }
   }
 

@@ -19,6 +19,7 @@ public final class UserFeature implements Feature {
           AuthorizationChecker.AUTHORIZED,
           AuthorizationChecker.REVOKED,
           AuthorizationChecker.NO_LEAK,
+          AuthorizationChecker.FENCED,
           SessionQuotaClient.NAME);
 
   static final Mark ALLOWED =

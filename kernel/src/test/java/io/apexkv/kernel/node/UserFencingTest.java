@@ -1,0 +1,197 @@
+package io.apexkv.kernel.node;
+
+import static io.apexkv.kernel.node.MiniClient.assertBegins;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A node that has missed a change of the users serves no client until it has caught up. */
+final class UserFencingTest {
+  private static final String LOADING = ErrorCause.USERS_LOADING.message();
+  private static final UserTable OPEN = UsersTest.withAdmin(UserTable.OPEN);
+  private static final int GRACE_MILLIS = 1_010;
+
+  private final MiniCluster cluster = new MiniCluster(3, 1, Configs.SMALL);
+  private final MiniServer away = followerOfBothGroups();
+  private final MiniServer leader = cluster.elect(1);
+  private long connections = 100;
+
+  private MiniServer followerOfBothGroups() {
+    cluster.raiseLevel(ClusterLevel.FOUR);
+    int first = cluster.elect(0).node;
+    int second = cluster.elect(1).node;
+    return cluster.server(first == second ? first % 3 + 1 : 6 - first - second);
+  }
+
+  private MiniClient anonymous() {
+    return MiniClient.ordered(cluster, away, ++connections);
+  }
+
+  private MiniClient asServer(MiniServer at) {
+    MiniClient client = MiniClient.ordered(cluster, at, ++connections);
+    at.kernel.identified(cluster.now, connections, new Principal(Principal.SERVER, 0, 0, false));
+    return client;
+  }
+
+  private void setUsers(UserTable table) {
+    Payload change =
+        new Payload().u64(leader.kernel.users().version()).raw(UserCodec.encode(table));
+    assertEquals("OK", asServer(leader).ask(ClientCommand.SET_USERS, change));
+  }
+
+  private void restrictAndWrite() {
+    setUsers(OPEN.withDefaultOff());
+    cluster.run(GRACE_MILLIS);
+    asServer(leader).write("k", "secret");
+  }
+
+  private void dropGroupZeroTo(MiniServer server) {
+    cluster.fate = (_, receiver, frame) -> receiver == server.node && isOfGroupZero(frame) ? 0 : 1;
+  }
+
+  private static boolean isOfGroupZero(ByteBuffer frame) {
+    return PeerFrame.kind(frame, 0) == PeerFrame.APPEND && PeerFrame.group(frame, 0) == 0;
+  }
+
+  private String read(int flags) {
+    MiniClient client = anonymous();
+    client.send(ClientCommand.GET, ClientFrame.FLAG_REDIRECT | flags, new Payload().string("k"));
+    return client.text();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void oldPermissionsReachNoNewData(boolean hadTable, boolean restarts) {
+    if (hadTable) {
+      setUsers(OPEN);
+    }
+    asServer(leader).write("k", "old");
+    cluster.run(200);
+    cluster.isolate(away);
+    if (restarts) {
+      cluster.restart(away);
+      cluster.run(6_000);
+    }
+    restrictAndWrite();
+    if (!restarts) {
+      assertEquals("old", read(ClientFrame.FLAG_STALE));
+    }
+    MiniWatch watch = new MiniWatch(cluster, away, ++connections, "k", MiniWatch.NOW, 1_000);
+    long watcher = connections;
+    assertEquals("", watch.news());
+
+    dropGroupZeroTo(away);
+    long index = leader.kernel.view(1).appliedIndex();
+    cluster.await(() -> away.kernel.view(1).appliedIndex() >= index, "group 1's entries");
+    assertTrue(away.orders.contains("close " + watcher));
+    assertEquals("", watch.news());
+    assertEquals(LOADING, anonymous().read("k"));
+    assertEquals(LOADING, read(ClientFrame.FLAG_STALE));
+    assertEquals(LOADING, read(ClientFrame.FLAG_REPLICA));
+    assertEquals(LOADING, asServer(away).ask(ClientCommand.GET_USERS, new Payload()));
+    assertEquals("secret", asServer(away).read("k"));
+
+    cluster.run(10_000);
+    assertEquals(LOADING, read(ClientFrame.FLAG_STALE));
+    cluster.isolate(away);
+    cluster.run(10_000);
+    assertEquals(LOADING, read(ClientFrame.FLAG_STALE));
+
+    cluster.healAll();
+    cluster.run(1_000);
+    assertBegins("REFUSED", anonymous().read("k"));
+  }
+
+  @Test
+  void theLeaderRefusesWhatAPausedNodeForwardsFirst() {
+    MiniClient client = anonymous();
+    away.isDead = true;
+    restrictAndWrite();
+    cluster.fate = (_, receiver, _) -> receiver == away.node ? 0 : 1;
+    away.isDead = false;
+    away.kernel.time(cluster.now, away.wallMillis());
+    away.kernel.missed(cluster.now, GRACE_MILLIS * MiniCluster.MILLI);
+    client.put("k", "anonymous");
+    cluster.run(100);
+    assertEquals("secret", asServer(leader).read("k"));
+  }
+
+  @Test
+  void aRestartedPeerFencesWithoutAGracePeriod() {
+    cluster.isolate(away);
+    restrictAndWrite();
+    cluster.restartAll();
+    cluster.run(100);
+    assertNotNull(away.kernel.users().table());
+    dropGroupZeroTo(away);
+    cluster.run(600);
+    assertNull(away.kernel.users().table());
+  }
+
+  @Test
+  void aHealthyNodeIsNeverFenced() {
+    MiniClient client = anonymous();
+    for (int i = 0; i < 30; i++) {
+      client.put("k", "v");
+      setUsers(OPEN);
+      assertEquals("OK", client.text());
+      cluster.run(100);
+    }
+    assertEquals(List.of(), away.orders);
+  }
+
+  @Test
+  void aNodeThatHasMissedNothingServesWithoutGroupZero() {
+    setUsers(OPEN);
+    cluster.run(200);
+    cluster.isolate(away);
+    cluster.run(6_000);
+    dropGroupZeroTo(away);
+    cluster.run(500);
+    anonymous().write("k", "new");
+  }
+
+  @Test
+  void aMinimumThatGroupZeroHasLostExpires() {
+    assertTrue(away.kernel.users().fence().heard(1_000_000));
+    cluster.run(500);
+    assertEquals(LOADING, anonymous().read("k"));
+    assertFalse(leader.kernel.users().isCatchingUp(), "a minimum is not passed on");
+    cluster.run(GRACE_MILLIS);
+    anonymous().write("k", "v");
+  }
+
+  @Test
+  void framesHaveNoIndexBelowLevelFour() {
+    MiniCluster old = MiniCluster.elected(3, 1, Configs.SMALL);
+    old.raiseLevel(ClusterLevel.THREE);
+    old.fate =
+        (_, _, frame) -> {
+          assertEquals(0, PeerFrame.usersIndex(frame, 0));
+          return 1;
+        };
+    MiniClient client = MiniClient.ordered(old, old.follower(0), 1);
+    Payload first = new Payload().u64(0).raw(UserCodec.encode(OPEN));
+    assertEquals("OK", client.ask(ClientCommand.SET_USERS, first));
+    old.run(2 * GRACE_MILLIS);
+    MiniClient.ordered(old, old.follower(1), 2).write("k", "v");
+  }
+}

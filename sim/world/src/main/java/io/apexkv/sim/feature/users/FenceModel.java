@@ -1,0 +1,88 @@
+package io.apexkv.sim.feature.users;
+
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.world.World;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Models the oldest user table under which a node may reveal a value. A write needs a peer, so the
+ * node hears the minimum of some peer before it has the value.
+ */
+final class FenceModel {
+
+  /** The plans in which each write needs a peer, and no node forgets a table. */
+  private static final Predicate<Plan> APPLIES =
+      Needs.gate(FeatureGate.USER_FENCING)
+          .and(plan -> !plan.cluster().isUnsafe())
+          .and(
+              Needs.any(
+                      FaultKind.UPGRADE,
+                      FaultKind.COPIES,
+                      FaultKind.LEAVE,
+                      FaultKind.OLD_DISK,
+                      FaultKind.DAMAGE,
+                      FaultKind.ALTER,
+                      FaultKind.DESTROY,
+                      FaultKind.WIPE,
+                      FaultKind.RESTORE,
+                      FaultKind.REFOUND)
+                  .negate());
+
+  private record Confirmation(long effectiveNanos, int node, int version) {}
+
+  /** The state when a value was written, by node. */
+  private record Write(int[] effective, long[] lives) {}
+
+  private final World world;
+  private final boolean applies;
+  private final long delayNanos;
+  private final ArrayDeque<Confirmation> pending = new ArrayDeque<>();
+  private final List<Write> writes = new ArrayList<>();
+
+  /** By node: the newest table whose grace period has ended. The array is copy-on-write. */
+  private int[] effective;
+
+  FenceModel(World world) {
+    this.world = world;
+    applies = APPLIES.test(world.plan());
+    long graceNanos = Timing.userGraceNanos(world.plan().cluster().timing().electionTimeoutNanos());
+    delayNanos = graceNanos / 4 * 5; // clocks drift
+    effective = new int[world.size() + 1];
+  }
+
+  void confirmed(int node, int version) {
+    pending.add(new Confirmation(world.calendar().latestNanos() + delayNanos, node, version));
+  }
+
+  /** Call it once for each value, in the order of their numbers. */
+  void valueWritten() {
+    long nowNanos = world.calendar().latestNanos();
+    while (!pending.isEmpty() && pending.element().effectiveNanos() <= nowNanos) {
+      Confirmation due = pending.remove();
+      effective = effective.clone();
+      effective[due.node()] = due.version();
+    }
+    writes.add(new Write(effective, nodes().mapToLong(id -> world.node(id).lives()).toArray()));
+  }
+
+  /** 0 after a restart, in which a node forgets what it has heard. */
+  int minVersion(int node, int value) {
+    Write write = writes.get(value);
+    if (!applies || write.lives()[node - 1] != world.node(node).lives()) {
+      return 0;
+    }
+    return nodes().filter(id -> id != node).map(id -> write.effective()[id]).min().orElse(0);
+  }
+
+  private IntStream nodes() {
+    return IntStream.rangeClosed(1, world.size());
+  }
+}
