@@ -40,6 +40,9 @@ final class Guests implements Workload {
   private long revokedAt = NEVER;
   private long revokedVersion;
 
+  /** Whether the last change has returned OK, and so has outwaited all older tables. */
+  private boolean hasSucceeded;
+
   /** When each endpoint was first seen to run with the revocation. */
   private final long[] knownAt = new long[Simulation.ENDPOINTS];
 
@@ -116,8 +119,10 @@ final class Guests implements Workload {
       MethodDescriptor<Q, R> method, Q request, Runnable then) {
     long before = sim.usersVersion;
     sim.call(method, Simulation.ROOT, request).onEnd =
-        _ ->
-            sim.within(100, sim.usersVersion > before ? then : () -> change(method, request, then));
+        status -> {
+          hasSucceeded = status.isOk();
+          sim.within(100, sim.usersVersion > before ? then : () -> change(method, request, then));
+        };
   }
 
   private void write() {
@@ -174,9 +179,10 @@ final class Guests implements Workload {
   }
 
   private void checkAllowed(SimulatedEndpoint endpoint, long time) {
-    long limit = revokedAt + sim.timeouts.freshUsers().toMillis();
+    long limit =
+        revokedAt + (hasSucceeded ? 0 : sim.timeouts.freshUsers().toMillis() + SLACK_MILLIS);
     sim.check(
-        revokedAt == NEVER || time <= Math.min(limit, knownAt[endpoint.number]) + SLACK_MILLIS,
+        revokedAt == NEVER || time <= Math.min(limit, knownAt[endpoint.number] + SLACK_MILLIS),
         "revocation",
         "endpoint " + endpoint.number + " serves data of " + time + ", revoked at " + revokedAt);
   }

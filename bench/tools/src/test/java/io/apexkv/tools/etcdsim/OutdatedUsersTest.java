@@ -62,7 +62,7 @@ class OutdatedUsersTest {
     SimulatedEndpoint other = sim.endpoints.getFirst();
     var revocation =
         other.call(AuthGrpc.getRoleRevokePermissionMethod(), ROOT, Guests.revocation("other/"));
-    sim.run(1_000);
+    sim.await("revocation", () -> !revocation.isOpen());
     var put = other.call(KVGrpc.getPutMethod(), ROOT, Watchers.put(KEY, SECRET));
     sim.run(200);
     assertEquals(List.of(Status.OK, Status.OK), List.of(revocation.status, put.status));
@@ -84,6 +84,16 @@ class OutdatedUsersTest {
     assertNull(sim.audit.get("other/put"));
     assertNull(sim.audit.get("other/txn"));
     assertEquals(Status.Code.PERMISSION_DENIED, staleRead.endStatus().getCode());
+  }
+
+  @Test
+  void aRevocationOutwaitsAnEndpointThatDoesNotPoll() {
+    away.pausePolls(3_000);
+    revokeAndWriteSecret();
+    call(KVGrpc.getRangeMethod(), READ);
+    call(KVGrpc.getPutMethod(), Watchers.put("other/put", ""));
+    sim.run(5_000);
+    assertNull(sim.audit.get("other/put"));
   }
 
   @Test

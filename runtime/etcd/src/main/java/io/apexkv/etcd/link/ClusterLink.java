@@ -93,7 +93,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     keyspacePolls = new IdleThrottle(activity);
     this.seeds = List.copyOf(seeds);
     this.name = name;
-    poll = new LeaderPoller(seeds, this::isServed);
+    poll = new LeaderPoller(seeds, timeouts.election(), this::isServed);
     replicaPoll = new ReplicaUserPoller(seeds);
     values = clientOf(seeds);
     writes = clientOf(seeds);
@@ -120,7 +120,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
       List<String> seeds, String name, boolean staysClosed, int localNode, LongSupplier activity)
       throws InterruptedException {
     ClusterLink link;
-    try (LeaderPoller first = new LeaderPoller(seeds, _ -> true)) {
+    try (LeaderPoller first = new LeaderPoller(seeds, Duration.ZERO, _ -> true)) {
       Duration electionTimeout =
           retry(
               () -> {
@@ -221,7 +221,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     // Other endpoints get time to poll, while the worker continues with the next change.
     Executor afterPolls =
         CompletableFuture.delayedExecutor(
-            2 * POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+            USER_PROPAGATION.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
     return CompletableFuture.supplyAsync(() -> new UserTableWriter(this).change(change), worker)
         .thenApplyAsync(isDone -> isDone, afterPolls);
   }

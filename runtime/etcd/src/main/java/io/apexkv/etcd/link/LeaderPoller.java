@@ -7,7 +7,6 @@ import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.UserReport;
-import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.FeatureGate;
@@ -26,28 +25,29 @@ import java.util.function.Predicate;
 final class LeaderPoller implements AutoCloseable {
 
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
-  private static final UserReport NO_USERS = new UserReport(-1, false, UserTable.OPEN);
 
   private static final Duration LEADER_RETRY_INTERVAL = Duration.ofSeconds(10);
 
   private final ClusterClient nodes;
+  private final long maxGapNanos;
   private Deadline nextLeaderAttempt = Deadline.after(Duration.ZERO);
   private volatile String lastResponder;
 
   // Written under this object's lock, because a replica's table arrives on another thread.
   private volatile @Nullable LeaderStatus status;
-  private UserReport newest = NO_USERS;
 
-  /** The cluster that {@link #newest} belongs to. */
+  /** The cluster that {@link #status} belongs to. */
   private volatile @Nullable ToldIdentity identity;
 
   private int level;
   private int leader;
 
   /**
+   * @param maxGap between two polls, after which the leader may have been replaced
    * @param isServed whether the endpoint's requests go to this cluster by now
    */
-  LeaderPoller(List<String> seeds, Predicate<ToldIdentity> isServed) {
+  LeaderPoller(List<String> seeds, Duration maxGap, Predicate<ToldIdentity> isServed) {
+    maxGapNanos = maxGap.toNanos();
     lastResponder = seeds.getFirst();
     nodes =
         new ClusterClient(
@@ -80,9 +80,8 @@ final class LeaderPoller implements AutoCloseable {
     if (replica.users().isMissing() || isOtherCluster(replica.cluster())) {
       throw new IllegalStateException("the node does not know this cluster's users");
     }
-    if (replica.users().version() > newest.version()) {
-      newest = replica.users();
-      status = status().withUsers(newest);
+    if (replica.users().version() > status().usersVersion()) {
+      status = status().withUsers(replica.users());
     }
   }
 
@@ -125,7 +124,7 @@ final class LeaderPoller implements AutoCloseable {
 
   private boolean isAfterGap(long nowNanos) {
     LeaderStatus last = status;
-    return last != null && nowNanos - last.askedNanos() >= RESPONSE_TIMEOUT.toNanos();
+    return last != null && nowNanos - last.askedNanos() >= maxGapNanos;
   }
 
   /** A leader that was paused names itself until it hears of its successor. */
@@ -156,8 +155,9 @@ final class LeaderPoller implements AutoCloseable {
     }
     nodes.useMembers(description);
     synchronized (this) {
-      if (isOtherCluster || report.version() > newest.version()) {
-        newest = report;
+      LeaderStatus last = status;
+      if (last != null && !isOtherCluster && last.usersVersion() >= report.version()) {
+        report = new UserReport(last.usersVersion(), report.isKept(), last.users());
       }
       identity = ToldIdentity.of(description);
       status =
@@ -167,8 +167,8 @@ final class LeaderPoller implements AutoCloseable {
               group.term(),
               group.commit(),
               group.applied(),
-              newest.table(),
-              newest.version(),
+              report.table(),
+              report.version(),
               level,
               nodes.addresses());
     }

@@ -1,6 +1,7 @@
 package io.apexkv.etcd.link;
 
 import com.google.common.collect.Comparators;
+import io.apexkv.kernel.Timing;
 import java.time.Duration;
 
 /**
@@ -27,9 +28,9 @@ public record LeaderTimeouts(Duration election) {
     return atLeast(3, 4);
   }
 
-  /** Until the user table is so old that calls wait for a newer one. */
+  /** Until the user table is so old that calls wait for a newer one. A revocation outwaits it. */
   public Duration freshUsers() {
-    return atLeast(1, 1);
+    return Duration.ofNanos(Timing.userGraceNanos(election.toNanos()));
   }
 
   /** Until the user table is so old that calls are refused without a wait. */

@@ -25,11 +25,13 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -248,6 +250,7 @@ final class AuthService {
     EtcdErrors.require(pending.tryAcquire(), EtcdErrors.TOO_MANY_REQUESTS);
     LOG.info("the user '{}' calls {}", call.authorizer().user().name(), method.getBareMethodName());
     int keyspace = served.keyspace();
+    AtomicBoolean revokes = new AtomicBoolean();
     call.after(
         CompletableFuture.completedFuture(prepare)
             .thenComposeAsync(
@@ -255,12 +258,19 @@ final class AuthService {
                   int level = link.currentLevel();
                   Function<EtcdUsers, UserTable> change = atLevel.apply(level);
                   return link.changeUsers(
-                      table -> apply(change, new EtcdUsers(table, keyspace, level), call.caller),
+                      table -> {
+                        EtcdUsers users = new EtcdUsers(table, keyspace, level);
+                        UserTable next = apply(change, users, call.caller);
+                        revokes.compareAndSet(false, users.isRestrictedBy(next));
+                        return next;
+                      },
                       worker);
                 },
                 worker)
             .thenAccept(isDone -> EtcdErrors.require(isDone, EtcdErrors.TIMEOUT))
-            .whenComplete((_, _) -> pending.release()),
+            .whenComplete((_, _) -> pending.release())
+            .thenCompose(
+                _ -> revokes.get() ? oldTablesExpired() : CompletableFuture.completedFuture(null)),
         // The responses of all changes have only a header.
         _ ->
             answer(
@@ -272,6 +282,14 @@ final class AuthService {
                             .build()
                             .toByteString()
                             .newInput())));
+  }
+
+  /** Completes when even a paused or partitioned member no longer uses the previous table. */
+  private CompletableFuture<Void> oldTablesExpired() {
+    CompletableFuture<Void> expired = new CompletableFuture<>();
+    Duration rest = link.timeouts().freshUsers().minus(ClusterAccess.USER_PROPAGATION);
+    served.scheduler.schedule(rest, () -> expired.complete(null));
+    return expired;
   }
 
   /** Runs on the worker, with a table that may be newer than the one that admitted the call. */

@@ -11,6 +11,7 @@ import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.grpc.MethodDescriptor;
@@ -209,15 +210,21 @@ public final class EtcdServices {
           call.admit(outlastsOutages);
           authorize.accept(call.authorizer());
           Consumer<Q> handler = opener.apply(call);
-          if (outlastsOutages || call.renewsLeases || name.equals("Txn")) {
-            return handler; // a Txn waits by itself, unless it is serializable
-          }
-          return request ->
+          return request -> {
+            boolean mayBeStale =
+                request instanceof TxnRequest txn
+                    ? WriteService.isSerializable(txn)
+                    : outlastsOutages || call.renewsLeases;
+            if (mayBeStale) {
+              handler.accept(request);
+            } else {
               call.withCurrentUsers(
                   () -> {
-                    authorize.accept(call.authorizer());
+                    authorize.accept(call.authorizer()); // the request may come long after its call
                     handler.accept(request);
                   });
+            }
+          };
         };
     methods.put(method.getFullMethodName(), method);
     openers.put(method, admitting);

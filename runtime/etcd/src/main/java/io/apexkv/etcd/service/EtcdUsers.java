@@ -1,6 +1,7 @@
 package io.apexkv.etcd.service;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
@@ -56,6 +57,26 @@ record EtcdUsers(UserTable table, int keyspace, int level) {
 
   boolean isEnabled() {
     return table.hasEtcdAuth(keyspace);
+  }
+
+  /** Whether any caller may lose its access if the table is replaced by another. */
+  boolean isRestrictedBy(UserTable next) {
+    return (!isEnabled() && with(next).isEnabled())
+        || !Objects.equals(ClosedPort.of(table), ClosedPort.of(next))
+        || !table.users().stream().allMatch(user -> covers(next.user(user.id()), user))
+        || !table.roles().stream().allMatch(role -> covers(next.roleNamed(role.name()), role));
+  }
+
+  private static boolean covers(@Nullable UserRow next, UserRow user) {
+    return next != null
+        && next.roles().containsAll(user.roles())
+        && next.secrets().containsAll(user.secrets());
+  }
+
+  private static boolean covers(@Nullable RoleRow next, RoleRow role) {
+    return next != null
+        && next.grants().containsAll(role.grants())
+        && next.ranges().containsAll(role.ranges());
   }
 
   /** A user's permissions in this keyspace, including those that were granted with ./apex. */

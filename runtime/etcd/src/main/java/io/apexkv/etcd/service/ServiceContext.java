@@ -26,7 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * The state that all etcd RPCs share: memory budget, watch hub, authorizers and leader status. Each
@@ -75,7 +74,6 @@ final class ServiceContext {
   private final WriteThrottle writeThrottle = new WriteThrottle(this::send, this::doWatchesLag);
 
   private final ClusterAccess link;
-  private final Supplier<String> replica;
   private final Retention retention;
   private final long usersTimeoutNanos;
   final int maxRequestBytes;
@@ -85,6 +83,10 @@ final class ServiceContext {
   private WatchHub hub;
   private AutoCompactor compactor;
   private HistoryHolds holds;
+
+  /** The node for stale reads. It changes only in a tick, so a read and its guard agree. */
+  private String replica;
+
   private long lastAskedNanos;
   private long silentTicks;
   private long pendingWrites;
@@ -99,14 +101,16 @@ final class ServiceContext {
       MemberDirectory members,
       @Nullable LocalMember local) {
     this.local = local;
-    replica = local == null ? link::lastResponder : local.settings()::address;
+    replica = local == null ? link.lastResponder() : local.settings().address();
     userGate =
         new UserTableGate(
             link, scheduler, this::leaderStatus, this::refresh, settings.memoryBytes());
     serializableReads =
-        settings.allowsStaleReads() ? new SerializableReads(this::sendGuarded, replica) : null;
+        settings.allowsStaleReads()
+            ? new SerializableReads(this::sendGuarded, () -> replica)
+            : null;
     watchReads =
-        settings.allowsStaleReads() ? new SerializableReads(this::sendForHub, replica) : null;
+        settings.allowsStaleReads() ? new SerializableReads(this::sendForHub, () -> replica) : null;
     this.members = members;
     auth = settings.auth();
     retention = settings.retention();
@@ -239,7 +243,7 @@ final class ServiceContext {
 
   private Completion guard(ClientRequest request, Completion completion) {
     return request.readFrom() == ReadFrom.STALE
-        ? userGate.guardStale(replica.get(), completion)
+        ? userGate.guardStale(replica, completion)
         : userGate.guard(request, completion);
   }
 
@@ -322,6 +326,7 @@ final class ServiceContext {
     long askedNanos = link.leaderStatus().askedNanos();
     silentTicks = askedNanos == lastAskedNanos ? silentTicks + 1 : 0;
     lastAskedNanos = askedNanos;
+    replica = local == null ? link.lastResponder() : local.settings().address();
     refresh();
     if (!hasLeader()) {
       recheckCalls(false);

@@ -58,29 +58,18 @@ final class WriteService {
   static void transact(TxnRequest request, EtcdCall<TxnResponse> call, int maxOperations) {
     List<HistoryStep> steps = TxnSteps.of(request, maxOperations);
     TxnWriteSet.requireDistinct(request);
-    Runnable transact =
-        () ->
-            run(
-                request,
-                steps,
-                call,
-                (replies, results, header) ->
-                    replies.fill(TxnResponse.newBuilder(), request, results).setHeader(header),
-                TxnResponse.Builder::build);
-    if (isSerializable(request)) {
-      call.allowStaleReads(true);
-      transact.run();
-    } else {
-      call.withCurrentUsers(
-          () -> {
-            call.authorizer().requireAdmission();
-            transact.run();
-          });
-    }
+    call.allowStaleReads(isSerializable(request));
+    run(
+        request,
+        steps,
+        call,
+        (replies, results, header) ->
+            replies.fill(TxnResponse.newBuilder(), request, results).setHeader(header),
+        TxnResponse.Builder::build);
   }
 
   /** Whether it has Ranges only, all of them serializable. Comparisons alone stay linearizable. */
-  private static boolean isSerializable(TxnRequest txn) {
+  static boolean isSerializable(TxnRequest txn) {
     return txn.getSuccessCount() + txn.getFailureCount() > 0
         && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
             .allMatch(each -> each.getRequestRange().getSerializable());

@@ -1,6 +1,8 @@
 package io.apexkv.etcd.service;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
@@ -20,6 +22,21 @@ class EtcdUsersTest {
 
   private static EtcdUsers view(UserTable table) {
     return new EtcdUsers(table, 7, 4);
+  }
+
+  @Test
+  void onlyALossOfAccessIsARestriction() {
+    EtcdUsers withRole = view(users.addRole("ops"));
+    EtcdUsers granted = view(withRole.grantRole("app", "ops"));
+    EtcdUsers withSecret = view(granted.setSecrets("app", _ -> SECRETS));
+    assertFalse(users.isRestrictedBy(withSecret.table()));
+    assertTrue(withSecret.isRestrictedBy(granted.table()));
+    assertTrue(granted.isRestrictedBy(withRole.table()));
+    assertTrue(withRole.isRestrictedBy(users.table()));
+    assertTrue(users.isRestrictedBy(users.deleteUser("app")));
+
+    EtcdUsers root = view(view(users.addUser("root", _ -> SECRETS)).grantRole("root", "root"));
+    assertTrue(root.isRestrictedBy(root.enable()));
   }
 
   @Test
