@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
@@ -25,10 +24,12 @@ record HealthEndpoint(ServedNode node, ReadinessCheck readiness) {
     Optional<String> keyspace = QueryString.quorumKeyspace(call);
     if (keyspace.isPresent()) {
       readiness.requireForQuorumKeyspace(keyspace.get());
-      return json;
+    } else {
+      readiness.requireForDefaultKeyspace().forEach(json.putArray("leaderlessGroups")::add);
     }
-    List<Long> leaderless = readiness.requireForDefaultKeyspace();
-    leaderless.forEach(json.putArray("leaderlessGroups")::add);
+    if (!node.logins().known().isCurrent()) {
+      throw notReady("does not have the current users");
+    }
     return json;
   }
 

@@ -346,6 +346,23 @@ class HttpFrontTest {
   }
 
   @Test
+  void aNodeWithoutTheCurrentUsersIsNotReady() throws Exception {
+    ServedNode fenced =
+        new ServedNode(
+            node.served().settings(),
+            RunningNode.CLUSTER,
+            node.served().meters(),
+            new AuthState(Audit.NONE),
+            List::of);
+    try (HttpFront front = HttpFront.open(NodeWithHttp.SETTINGS, fenced)) {
+      RawAnswer answer =
+          RawAnswer.to(front.port(), NodeWithHttp.head("GET /health/ready") + "\r\n");
+      answer.assertRefused(503, "NOT_READY");
+      assertTrue(answer.body().contains("current users"), answer.body());
+    }
+  }
+
+  @Test
   void aNodeWhoseLoopStandsStillIsNotLive() {
     AtomicLong clock = new AtomicLong();
     ServedNode stuck =
