@@ -279,8 +279,8 @@ final class RequestSubsystem {
   }
 
   /** Closes the clients' connections at once if a peer's frame fences this node. */
-  void fenceUsers(long minIndex) {
-    if (replicas.users.fence().heard(minIndex)) {
+  void fenceUsers(int peer, long minIndex) {
+    if (replicas.users.fence().heard(peer, minIndex)) {
       followUsers();
     }
   }

@@ -7,7 +7,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
-import java.util.function.LongConsumer;
 
 /** Checks the frames of other servers, and gives each to the part of the kernel that it is for. */
 public final class PeerRouter {
@@ -27,7 +26,7 @@ public final class PeerRouter {
   private final PeerReceiver relays;
   private final PeerGate gate;
   private final Crc crc = new Crc();
-  private LongConsumer minUsersIndexListener = _ -> {};
+  private MinUsersIndexListener minUsersIndexListener = (_, _) -> {};
 
   /**
    * @param raft takes messages of Raft, of one group or of all
@@ -73,8 +72,12 @@ public final class PeerRouter {
     this.gate = gate;
   }
 
-  /** The listener gets each minimum {@link PeerFrame#usersIndex}, before the frame's receiver. */
-  public void onMinUsersIndex(LongConsumer listener) {
+  /** Gets each minimum {@link PeerFrame#usersIndex}, before the frame's receiver. */
+  public interface MinUsersIndexListener {
+    void heard(int peer, long minIndex);
+  }
+
+  public void onMinUsersIndex(MinUsersIndexListener listener) {
     minUsersIndexListener = listener;
   }
 
@@ -90,7 +93,7 @@ public final class PeerRouter {
     }
     int kind = PeerFrame.kind(buffer, offset);
     if (kind != PeerFrame.FORWARD) {
-      minUsersIndexListener.accept(PeerFrame.usersIndex(buffer, offset));
+      minUsersIndexListener.heard(peer, PeerFrame.usersIndex(buffer, offset));
     }
     return switch (kind) {
       case PeerFrame.PRE_VOTE,

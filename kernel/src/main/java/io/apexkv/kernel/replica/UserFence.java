@@ -9,11 +9,12 @@ import io.apexkv.kernel.base.LongQueue;
  *
  * <p>Each frame between servers carries its sender's <i>minimum index</i>: that of a user table in
  * group 0's log. A receiver that has not applied it serves no client, so it reveals no newer data.
- * A forwarded request carries its sender's applied index instead, and the leader refuses it if that
- * is below the minimum.
+ * A forwarded request carries the index of its sender's users instead, and the leader refuses it if
+ * that is below the minimum.
  *
  * <p>A table becomes the minimum only after a grace period, in which all healthy nodes apply it. A
- * node does not pass on a peer's minimum, so one that a refound has lost does not live on.
+ * refound may lose it. So a node does not pass on a peer's minimum, and forgets it once that peer
+ * or group 0's leader has sent a lower one for a grace period.
  */
 public final class UserFence {
 
@@ -33,10 +34,14 @@ public final class UserFence {
   /** Whether this node's replica has lost the table, which the cluster may have lost too. */
   private boolean hasLostTable;
 
-  /** The highest minimum of a peer, and when a frame last had it. */
+  /** The highest minimum of a peer, and the peer that sent it last. */
   private long peerMinIndex;
 
-  private long peerMinNanos;
+  private int source;
+  private int leader;
+
+  /** Since when the source or group 0's leader has sent a lower minimum, and nobody this one. */
+  private long withdrawnNanos = Long.MAX_VALUE;
 
   UserFence(KernelClock clock, Timing timing) {
     this.clock = clock;
@@ -65,21 +70,28 @@ public final class UserFence {
     }
   }
 
-  /** The node has all that group 0's leader has committed. */
-  void caughtUp() {
-    if (clock.nowNanos() - peerMinNanos >= graceNanos) {
-      peerMinIndex = 0;
-    }
+  /** Follows group 0's leader. A sole voter that leads has everything that was not lost. */
+  void setLeader(int node, boolean leadsAlone) {
+    leader = node;
+    peerMinIndex = leadsAlone ? 0 : peerMinIndex;
   }
 
-  /** Takes the minimum of a peer's frame. Returns whether it is higher than the earlier ones. */
-  public boolean heard(long minIndex) {
-    boolean isHigher = minIndex > peerMinIndex;
-    if (minIndex >= peerMinIndex) {
-      peerMinIndex = minIndex;
-      peerMinNanos = clock.nowNanos();
+  /** Takes the minimum of a peer's frame. Returns whether the peers' minimum has changed. */
+  public boolean heard(int peer, long minIndex) {
+    if (minIndex < peerMinIndex) {
+      if (peer != source && peer != leader) {
+        return false;
+      }
+      withdrawnNanos = Math.min(withdrawnNanos, clock.nowNanos());
+      if (clock.nowNanos() - withdrawnNanos < graceNanos) {
+        return false;
+      }
     }
-    return isHigher;
+    boolean hasChanged = minIndex != peerMinIndex;
+    peerMinIndex = minIndex;
+    source = peer;
+    withdrawnNanos = Long.MAX_VALUE;
+    return hasChanged;
   }
 
   /** The minimum for this node's frames. */

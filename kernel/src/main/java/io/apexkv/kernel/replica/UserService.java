@@ -138,9 +138,9 @@ public final class UserService {
     isRecovered = true;
     isBehind = isAwaited || coveredIndex > 0;
     savedIndex = coveredIndex;
-    fence.restarted(isAwaited ? coveredIndex : 0);
     wasRestricted = isAccessRestricted;
     wasOpen = isAccessOpen && !isAccessRestricted; // a crash can leave both flags set
+    fence.restarted(isAwaited && !wasOpen ? coveredIndex : 0);
     catchUpDeadlineNanos = clock.nowNanos() + catchUpTimeoutNanos;
   }
 
@@ -192,12 +192,8 @@ public final class UserService {
   }
 
   private void follow(Group groupZero) {
-    if (groupZero.hasCaughtUp()) {
-      isBehind = false;
-      if (groupZero.leaderNode() != 0) {
-        fence.caughtUp();
-      }
-    }
+    isBehind = isBehind && !groupZero.hasCaughtUp();
+    fence.setLeader(groupZero.leaderNode(), groupZero.leadsAlone());
     isAwaited = isAwaited && (isLost() || isCatchingUp());
   }
 

@@ -19,6 +19,7 @@ import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,15 @@ final class UserFencingTest {
     return PeerFrame.kind(frame, 0) == PeerFrame.APPEND && PeerFrame.group(frame, 0) == 0;
   }
 
+  private void pause(Runnable meanwhile) {
+    long pausedAt = cluster.now;
+    away.isDead = true;
+    meanwhile.run();
+    away.isDead = false;
+    away.kernel.time(cluster.now, away.wallMillis());
+    away.kernel.missed(cluster.now, cluster.now - pausedAt);
+  }
+
   private String read(int flags) {
     MiniClient client = anonymous();
     client.send(ClientCommand.GET, ClientFrame.FLAG_REDIRECT | flags, new Payload().string("k"));
@@ -112,6 +122,9 @@ final class UserFencingTest {
     cluster.run(10_000);
     assertEquals(LOADING, read(ClientFrame.FLAG_STALE));
     cluster.isolate(away);
+    pause(() -> cluster.run(2 * GRACE_MILLIS));
+    cluster.run(5);
+    assertEquals(LOADING, read(ClientFrame.FLAG_STALE));
     cluster.run(10_000);
     assertEquals(LOADING, read(ClientFrame.FLAG_STALE));
 
@@ -123,12 +136,8 @@ final class UserFencingTest {
   @Test
   void theLeaderRefusesWhatAPausedNodeForwardsFirst() {
     MiniClient client = anonymous();
-    away.isDead = true;
-    restrictAndWrite();
+    pause(this::restrictAndWrite);
     cluster.fate = (_, receiver, _) -> receiver == away.node ? 0 : 1;
-    away.isDead = false;
-    away.kernel.time(cluster.now, away.wallMillis());
-    away.kernel.missed(cluster.now, GRACE_MILLIS * MiniCluster.MILLI);
     client.put("k", "anonymous");
     cluster.run(100);
     assertEquals("secret", asServer(leader).read("k"));
@@ -171,12 +180,25 @@ final class UserFencingTest {
 
   @Test
   void aMinimumThatGroupZeroHasLostExpires() {
-    assertTrue(away.kernel.users().fence().heard(1_000_000));
+    assertTrue(away.kernel.users().fence().heard(9, 1_000_000));
     cluster.run(500);
     assertEquals(LOADING, anonymous().read("k"));
     assertFalse(leader.kernel.users().isCatchingUp(), "a minimum is not passed on");
     cluster.run(GRACE_MILLIS);
     anonymous().write("k", "v");
+  }
+
+  @Test
+  void aSoleSurvivorServesAfterARefound() {
+    dropGroupZeroTo(away);
+    restrictAndWrite();
+    assertNull(away.kernel.users().table());
+    int[] lost = IntStream.of(1, 2, 3).filter(node -> node != away.node).toArray();
+    IntStream.of(lost).mapToObj(cluster::server).forEach(cluster::kill);
+    cluster.run(1_000);
+    Payload refound = new Payload().u64(0).u64(50).u64(lost[0]).u64(lost[1]);
+    assertEquals("OK", asServer(away).ask(ClientCommand.REFOUND, refound));
+    cluster.await(() -> away.kernel.users().isSure(), "the survivor's users");
   }
 
   @Test

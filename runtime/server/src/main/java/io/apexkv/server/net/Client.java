@@ -329,14 +329,14 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** Effect: one whole answer. */
   void reply(ByteBuffer frame, int offset, int length) {
-    if (dropsReplies) {
-      return;
-    }
     if (audit != null) {
       audit.answer(frame, offset, length);
     }
     if (ClientFrame.command(frame, offset) == ClientAnswer.ERROR) {
       CommandAudit.auditIfDenied(badge, frame, offset, length);
+    }
+    if (dropsReplies) {
+      return;
     }
     if (owed > 0 && lateAtNanos != NEVER && clients.nowNanos() - lateAtNanos >= 0) {
       closeWhenWritten();
