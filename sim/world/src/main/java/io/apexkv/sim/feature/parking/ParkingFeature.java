@@ -2,6 +2,7 @@ package io.apexkv.sim.feature.parking;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -36,7 +37,9 @@ public final class ParkingFeature implements Feature {
       context.world().observe(new WalTruncationCheck(context.world()));
     }
     for (Fault fault : context.plan().faults()) {
-      if (fault.kind() == FaultKind.GROUP_CUT && context.plan().cluster().groups() > 1) {
+      if (fault.kind() == FaultKind.GROUP_CUT
+          && fault.group() != ClusterMap.GROUP
+          && context.plan().cluster().groups() > 1) {
         context.add(new WalFillClient(context.world(), fault));
       }
     }

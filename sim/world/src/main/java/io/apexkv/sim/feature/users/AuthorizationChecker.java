@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
  * <ul>
  *   <li>{@code authorized}: some version allowed each success, and some forbade each denial.
  *   <li>{@code revoked}: no success relies on a version below the minimum, even after a restart.
+ *       Nor does a node reveal a value under a table that its peers had fenced: see {@link
+ *       FenceModel}.
  *   <li>{@code no-leak}: each value names its key, and no response has a value that its user may
  *       not read.
- *   <li>{@code fenced}: no node reveals a value under a table that all its peers had replaced a
- *       grace period before the value was written: see {@link FenceModel}.
  * </ul>
  */
 final class AuthorizationChecker {
@@ -30,7 +30,6 @@ final class AuthorizationChecker {
   static final String AUTHORIZED = "authorized";
   static final String REVOKED = "revoked";
   static final String NO_LEAK = "no-leak";
-  static final String FENCED = "fenced";
 
   private static final Pattern VALUE = Pattern.compile("<(\\{u}[a-z0-9]+)#([0-9]+)>");
 
@@ -141,7 +140,7 @@ final class AuthorizationChecker {
               + minVersion);
       int fence = fences.minVersion(login.node, number);
       require(
-          FENCED,
+          REVOKED,
           holdsFrom(fence, login, reads),
           login,
           "reveals a value of "

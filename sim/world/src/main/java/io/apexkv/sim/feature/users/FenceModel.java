@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 final class FenceModel {
 
   /** The plans in which each write needs a peer, and no node forgets a table. */
-  private static final Predicate<Plan> APPLIES =
+  static final Predicate<Plan> APPLIES =
       Needs.gate(FeatureGate.USER_FENCING)
           .and(plan -> !plan.cluster().isUnsafe())
           .and(

@@ -1,26 +1,33 @@
 package io.apexkv.sim.feature.users;
 
+import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.ExtraWorkload;
+import io.apexkv.sim.plan.Fault;
+import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.plan.Workload;
+import java.util.List;
 
 /** Tests users, permissions and quotas. */
 public final class UserFeature implements Feature {
 
+  private static final long CUT_NANOS = 3_000_000_000L;
+
   public static final FeatureKind KIND =
       new FeatureKind(
-          Plan::hasUsers,
-          UserFeature::new,
-          AuthorizationChecker.AUTHORIZED,
-          AuthorizationChecker.REVOKED,
-          AuthorizationChecker.NO_LEAK,
-          AuthorizationChecker.FENCED,
-          SessionQuotaClient.NAME);
+              Plan::hasUsers,
+              UserFeature::new,
+              AuthorizationChecker.AUTHORIZED,
+              AuthorizationChecker.REVOKED,
+              AuthorizationChecker.NO_LEAK,
+              SessionQuotaClient.NAME)
+          .drawing(UserFeature::withLaggingNode);
 
   static final Mark ALLOWED =
       KIND.mark("request within rights", "a user with few rights was served");
@@ -42,6 +49,22 @@ public final class UserFeature implements Feature {
           "a user got no more sessions, and others had some left",
           SessionQuotaClient.HAS_FEW_SESSIONS,
           400);
+
+  /** Cuts one node off from group 0 for long enough to be fenced, while it gets new values. */
+  private static Plan withLaggingNode(Plan plan) {
+    Prng prng = Planner.section(plan, 1776);
+    long atNanos = 1_000_000_000L + prng.below(1_000_000_000L);
+    long untilNanos = atNanos + CUT_NANOS;
+    if (!plan.hasUsers()
+        || !FenceModel.APPLIES.test(plan)
+        || plan.cluster().nodes() < 3
+        || !plan.enabled().contains(FaultKind.PARTITION)
+        || untilNanos > plan.safetyNanos()) {
+      return plan;
+    }
+    int node = 1 << prng.below(plan.cluster().nodes());
+    return plan.plus(List.of(new Fault(FaultKind.GROUP_CUT, atNanos, untilNanos, node, 0, 0, 0)));
+  }
 
   private UserFeature(RunContext context) {
     AuthorizationChecker checker = new AuthorizationChecker(context);
