@@ -5,7 +5,6 @@ import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.kernel.users.UserTable;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -16,9 +15,6 @@ import java.util.function.UnaryOperator;
  * simulated one. Thread-safe, and only {@link #currentLevel} blocks.
  */
 public interface ClusterAccess {
-
-  /** The time in which all connected endpoints poll a changed user table. */
-  Duration USER_PROPAGATION = ClusterLink.POLL_INTERVAL.multipliedBy(2);
 
   /** Sends a request that is not for a watch. It may overtake an earlier one. */
   void submit(ClientRequest request, Completion completion);
@@ -49,7 +45,8 @@ public interface ClusterAccess {
   CompletableFuture<Void> pollUsersAt(String address);
 
   /**
-   * Changes the user table, and completes {@link #USER_PROPAGATION} after the leader has it.
+   * Changes the user table, and completes {@link ClusterLink#USER_PROPAGATION} after the leader has
+   * it.
    *
    * @param change runs for each attempt, and may throw
    * @param worker runs whatever blocks

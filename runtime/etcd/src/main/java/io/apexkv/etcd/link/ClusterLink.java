@@ -49,6 +49,9 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   public static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+  /** The time in which all connected endpoints poll a changed user table. */
+  public static final Duration USER_PROPAGATION = POLL_INTERVAL.multipliedBy(2);
+
   /** An idle leader is polled once in this many intervals. After a second, it counts as silent. */
   private static final int IDLE_LEADER_PERIOD = 3;
 
