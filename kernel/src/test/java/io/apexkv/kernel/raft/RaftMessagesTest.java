@@ -55,7 +55,7 @@ class RaftMessagesTest {
   void whatIsWrongWithAFrameIsNamed() {
     assertEquals(FrameError.GROUP, accept(2, vote(0, 2, 1, 5)));
     assertEquals(FrameError.GROUP, accept(2, vote(3, 2, 1, 5)));
-    assertEquals(FrameError.GROUP, accept(2, vote((1L << 32) + 1, 2, 1, 5)));
+    assertEquals(FrameError.GROUP, accept(2, vote((1L << 15) + 1, 2, 1, 5)));
     assertEquals(FrameError.SENDER, accept(2, vote(1, 3, 1, 5)), "in the name of another");
     assertEquals(FrameError.SENDER, accept(9, vote(1, 8, 1, 5)), "with an id that it can't have");
     assertEquals(FrameError.RECEIVER, accept(2, vote(1, 2, 3, 5)), "for another replica");
