@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -283,14 +284,14 @@ public final class AddressAnnouncer {
       boolean isCurrent = self.incarnation() != ClusterDescription.NOT_KNOWN_YET;
       return isCurrent ? report.map() : ClusterMap.UNKNOWN;
     }
-    return mapOfPeers(
-        self,
-        claim,
+    Stream<String> unconnected =
         settings.members().stream()
             .filter(other -> other.node() != settings.node() && other.hasAddress())
             .filter(other -> !report.connected().contains(other.node()))
-            .map(Member::address)
-            .toList());
+            .map(Member::address);
+    // Without any map, a moved node may not know which member has which seed address.
+    Stream<String> listed = isMoving && !seeds.isEmpty() ? peers().stream() : Stream.empty();
+    return mapOfPeers(self, claim, Stream.concat(unconnected, listed).distinct().toList());
   }
 
   private ClusterMap mapOfPeers(
