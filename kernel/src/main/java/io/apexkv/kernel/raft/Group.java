@@ -320,11 +320,6 @@ public final class Group {
     return leadership.isUpToDate() && !transfer.holdsRequests();
   }
 
-  /** Whether it leads up to date, and is the only voter. */
-  public boolean leadsAlone() {
-    return leadsUpToDate() && replicas.isAlone();
-  }
-
   /** Whether it has applied all that was committed when it last heard its leader, or now leads. */
   public boolean hasCaughtUp() {
     long applied = view().appliedIndex();

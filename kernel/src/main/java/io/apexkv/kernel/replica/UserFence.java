@@ -13,8 +13,8 @@ import io.apexkv.kernel.base.LongQueue;
  * that is below the minimum.
  *
  * <p>A table becomes the minimum only after a grace period, in which all healthy nodes apply it. A
- * refound may lose it. So a node does not pass on a peer's minimum, and forgets it once that peer
- * or group 0's leader has sent a lower one for a grace period.
+ * refound may lose it. So a node does not pass on a peer's minimum, and forgets it once group 0's
+ * leader has sent a lower one for a grace period.
  */
 public final class UserFence {
 
@@ -34,13 +34,13 @@ public final class UserFence {
   /** Whether this node's replica has lost the table, which the cluster may have lost too. */
   private boolean hasLostTable;
 
-  /** The highest minimum of a peer, and the peer that sent it last. */
+  /** The highest minimum of a peer. */
   private long peerMinIndex;
 
-  private int source;
   private int leader;
+  private long ledTerm;
 
-  /** Since when the source or group 0's leader has sent a lower minimum, and nobody this one. */
+  /** Since when group 0's leader has sent a lower minimum, and nobody this one. */
   private long withdrawnNanos = Long.MAX_VALUE;
 
   UserFence(KernelClock clock, Timing timing) {
@@ -70,16 +70,23 @@ public final class UserFence {
     }
   }
 
-  /** Follows group 0's leader. A sole voter that leads has everything that was not lost. */
-  void setLeader(int node, boolean leadsAlone) {
+  /** Sets the node that leads group 0; 0 if none is known. */
+  void setLeader(int node) {
     leader = node;
-    peerMinIndex = leadsAlone ? 0 : peerMinIndex;
+  }
+
+  /** This node leads group 0 up to date. When that begins, it has every table that was not lost. */
+  void leads(long term) {
+    if (term > ledTerm) {
+      ledTerm = term;
+      peerMinIndex = 0;
+    }
   }
 
   /** Takes the minimum of a peer's frame. Returns whether the peers' minimum has changed. */
   public boolean heard(int peer, long minIndex) {
     if (minIndex < peerMinIndex) {
-      if (peer != source && peer != leader) {
+      if (peer != leader) {
         return false;
       }
       withdrawnNanos = Math.min(withdrawnNanos, clock.nowNanos());
@@ -89,7 +96,6 @@ public final class UserFence {
     }
     boolean hasChanged = minIndex != peerMinIndex;
     peerMinIndex = minIndex;
-    source = peer;
     withdrawnNanos = Long.MAX_VALUE;
     return hasChanged;
   }

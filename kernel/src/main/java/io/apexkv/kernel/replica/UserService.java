@@ -193,7 +193,10 @@ public final class UserService {
 
   private void follow(Group groupZero) {
     isBehind = isBehind && !groupZero.hasCaughtUp();
-    fence.setLeader(groupZero.leaderNode(), groupZero.leadsAlone());
+    fence.setLeader(groupZero.leaderNode());
+    if (groupZero.leadsUpToDate()) {
+      fence.leads(groupZero.view().term());
+    }
     isAwaited = isAwaited && (isLost() || isCatchingUp());
   }
 

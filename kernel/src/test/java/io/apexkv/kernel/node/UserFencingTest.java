@@ -189,6 +189,18 @@ final class UserFencingTest {
   }
 
   @Test
+  void onlyTheLeaderOfGroupZeroWithdrawsAMinimum() {
+    cluster.isolate(away);
+    cluster.run(1_000);
+    away.kernel.users().fence().heard(leader.node, 1_000_000);
+    for (int i = 0; i < 3; i++) {
+      cluster.run(GRACE_MILLIS);
+      assertFalse(away.kernel.users().fence().heard(leader.node, 0));
+    }
+    assertNull(away.kernel.users().table());
+  }
+
+  @Test
   void aSoleSurvivorServesAfterARefound() {
     dropGroupZeroTo(away);
     restrictAndWrite();
