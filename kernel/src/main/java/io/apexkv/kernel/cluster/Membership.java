@@ -71,6 +71,7 @@ public final class Membership {
         wal.notes().mapCommitIndex() > 0
             || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
     enableFencing();
+    users.fence().restore(wal.notes().fenceIndex());
     users.recovered(
         Math.max(wal.notes().mapCommitIndex(), wal.notes().restrictionIndex()),
         wal.notes().isAccessRestricted(),
@@ -83,6 +84,11 @@ public final class Membership {
     if (wal.notes().allows(FeatureGate.USER_FENCING)) {
       users.fence().enable();
     }
+  }
+
+  /** Call it before anything is staged in the log. */
+  public void saveFence() {
+    wal.notes().saveFence(users.fence().peerMinIndex());
   }
 
   private void updateGossip() {

@@ -308,6 +308,7 @@ public final class Kernel implements Inputs {
       cluster.rollbackGuard.flush(nowNanos);
       logEnd.flush(nowNanos, wal.notes());
     }
+    cluster.membership.saveFence();
     groups.time(nowNanos, clock.wallMillis());
     engines.time(nowNanos);
     raft.lags.flush(nowNanos, groups, wal.mostKeptBytes());

@@ -53,6 +53,16 @@ public final class UserFence {
     isEnabled = true;
   }
 
+  /** Takes the {@link #peerMinIndex} from before a restart. */
+  public void restore(long savedIndex) {
+    peerMinIndex = Math.max(peerMinIndex, savedIndex);
+  }
+
+  /** Must be durable before the data that came with it. */
+  public long peerMinIndex() {
+    return peerMinIndex;
+  }
+
   /** Until the table is read again, an index that covers it is the minimum. */
   void restarted(long savedIndex) {
     ownMinIndex = isEnabled ? savedIndex : 0;

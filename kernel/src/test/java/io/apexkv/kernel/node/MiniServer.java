@@ -65,6 +65,9 @@ final class MiniServer extends BareHost {
   /** While set, all writes but those to snapshots are lost, and never end. */
   boolean logHangs;
 
+  /** While set, the same holds for the superblock alone. */
+  boolean superblockHangs;
+
   /** What its wall clock shows beyond the cluster's. */
   long wallAheadMillis;
 
@@ -238,7 +241,7 @@ final class MiniServer extends BareHost {
     done(ticket, buffer, length, () -> buffer.get(offset, content(file), (int) fileOffset, length));
     if (file.kind() == FileId.Kind.SNAPSHOT) {
       snapshotDone.add(diskDone.removeLast());
-    } else if (logHangs) {
+    } else if (logHangs || (superblockHangs && file.kind() == FileId.Kind.SUPERBLOCK)) {
       diskDone.removeLast();
     }
   }

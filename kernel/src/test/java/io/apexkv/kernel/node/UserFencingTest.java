@@ -134,6 +134,39 @@ final class UserFencingTest {
   }
 
   @Test
+  void aFenceSurvivesARestartUntilTheNodeHasCaughtUp() {
+    dropGroupZeroTo(away);
+    restrictAndWrite();
+    cluster.run(200);
+    cluster.isolate(away);
+    cluster.restart(away);
+    cluster.run(6_000);
+    assertEquals(LOADING, read(ClientFrame.FLAG_STALE));
+
+    cluster.healAll();
+    cluster.run(1_000);
+    assertBegins("REFUSED", anonymous().read("k"));
+    assertEquals(0, StrangerTest.superblock(away).logNotes().fenceIndex());
+  }
+
+  @Test
+  void theLogTakesNoNewDataBeforeTheFenceIsDurable() {
+    dropGroupZeroTo(away);
+    setUsers(OPEN.withDefaultOff());
+    cluster.run(GRACE_MILLIS / 2);
+    away.superblockHangs = true;
+    asServer(leader).write("k", "old");
+    cluster.run(GRACE_MILLIS);
+    long durable = away.kernel.view(1).durableIndex();
+    assertEquals(leader.kernel.view(1).lastIndex(), durable);
+
+    asServer(leader).write("k", "secret");
+    cluster.run(200);
+    assertTrue(away.kernel.view(1).lastIndex() > durable);
+    assertEquals(durable, away.kernel.view(1).durableIndex());
+  }
+
+  @Test
   void theLeaderRefusesWhatAPausedNodeForwardsFirst() {
     MiniClient client = anonymous();
     pause(this::restrictAndWrite);

@@ -15,37 +15,54 @@ import java.nio.ByteBuffer;
  * @param restrictionIndex only a user table after this entry of group 0 can end {@link
  *     Superblock#ACCESS_RESTRICTED}. Unlike the commit index, it outlasts a truncation of the log.
  *     A part of its own from level 4 on; 0 without one
+ * @param fenceIndex the node serves no client before it has applied group 0 up to this entry. It is
+ *     stored likewise
  */
 public record LogMetadata(
     int segmentBytes,
     long skippedBlocks,
     long mapCommitTerm,
     RecoveredGroups endedDoubts,
-    long restrictionIndex) {
+    long restrictionIndex,
+    long fenceIndex) {
 
-  public static final LogMetadata NONE = new LogMetadata(0, 0, 0, RecoveredGroups.NONE, 0);
+  public static final LogMetadata NONE = new LogMetadata(0, 0, 0, RecoveredGroups.NONE, 0, 0);
 
   static final int BYTES = 20;
 
   public LogMetadata withSegmentBytes(int bytes) {
-    return new LogMetadata(bytes, skippedBlocks, mapCommitTerm, endedDoubts, restrictionIndex);
+    return new LogMetadata(
+        bytes, skippedBlocks, mapCommitTerm, endedDoubts, restrictionIndex, fenceIndex);
   }
 
   public LogMetadata skipping(long moreBlocks) {
     return new LogMetadata(
-        segmentBytes, skippedBlocks + moreBlocks, mapCommitTerm, endedDoubts, restrictionIndex);
+        segmentBytes,
+        skippedBlocks + moreBlocks,
+        mapCommitTerm,
+        endedDoubts,
+        restrictionIndex,
+        fenceIndex);
   }
 
   LogMetadata withMapCommitTerm(long term) {
-    return new LogMetadata(segmentBytes, skippedBlocks, term, endedDoubts, restrictionIndex);
+    return new LogMetadata(
+        segmentBytes, skippedBlocks, term, endedDoubts, restrictionIndex, fenceIndex);
   }
 
   LogMetadata with(RecoveredGroups others) {
-    return new LogMetadata(segmentBytes, skippedBlocks, mapCommitTerm, others, restrictionIndex);
+    return new LogMetadata(
+        segmentBytes, skippedBlocks, mapCommitTerm, others, restrictionIndex, fenceIndex);
   }
 
   LogMetadata withRestrictionIndex(long index) {
-    return new LogMetadata(segmentBytes, skippedBlocks, mapCommitTerm, endedDoubts, index);
+    return new LogMetadata(
+        segmentBytes, skippedBlocks, mapCommitTerm, endedDoubts, index, fenceIndex);
+  }
+
+  LogMetadata withFenceIndex(long index) {
+    return new LogMetadata(
+        segmentBytes, skippedBlocks, mapCommitTerm, endedDoubts, restrictionIndex, index);
   }
 
   void encode(ByteBuffer out) {
@@ -53,6 +70,6 @@ public record LogMetadata(
   }
 
   static LogMetadata decode(ByteBuffer in) {
-    return new LogMetadata(in.getInt(), in.getLong(), in.getLong(), RecoveredGroups.NONE, 0);
+    return new LogMetadata(in.getInt(), in.getLong(), in.getLong(), RecoveredGroups.NONE, 0, 0);
   }
 }

@@ -196,6 +196,7 @@ public record Superblock(
   private static final int HAS_LOG_NOTES = 2;
   private static final int HAS_ENDED_DOUBTS = 4;
   private static final int HAS_RESTRICTION_INDEX = 8;
+  private static final int HAS_FENCE_INDEX = 16;
   private static final long CAME_LATER = 1L << 32;
   private static final long GONE = 1L << 33;
 
@@ -453,10 +454,12 @@ public record Superblock(
     boolean hasNotes = has(AT_LEVEL_2) && !logNotes.equals(LogMetadata.NONE);
     byte[] endedDoubts = (hasNotes ? endedDoubts() : RecoveredGroups.NONE).encode();
     boolean hasRestrictionIndex = logNotes.restrictionIndex() > 0;
+    boolean hasFenceIndex = logNotes.fenceIndex() > 0;
     int rowsEnd =
         rowsEnd(voters.size(), hardStates.size(), log.files().size())
             + (hasNotes ? LogMetadata.BYTES : 0)
             + (hasRestrictionIndex ? Long.BYTES : 0)
+            + (hasFenceIndex ? Long.BYTES : 0)
             + endedDoubts.length;
     // Only very many groups and files leave no room for the versions, and no boot needs them.
     boolean fits = Sectors.sectoredBytes(rowsEnd + descent.bytes()) <= SLOT_BYTES;
@@ -478,6 +481,7 @@ public record Superblock(
             | (hasNotes ? HAS_LOG_NOTES : 0)
             | (endedDoubts.length > 0 ? HAS_ENDED_DOUBTS : 0)
             | (hasRestrictionIndex ? HAS_RESTRICTION_INDEX : 0)
+            | (hasFenceIndex ? HAS_FENCE_INDEX : 0)
             | (flags & ACCESS));
     payload.putLong(mapCommitIndex);
     for (Voter voter : voters) {
@@ -498,6 +502,9 @@ public record Superblock(
     if (hasRestrictionIndex) {
       payload.putLong(logNotes.restrictionIndex());
     }
+    if (hasFenceIndex) {
+      payload.putLong(logNotes.fenceIndex());
+    }
     payload.put(endedDoubts);
     stored.encode(payload);
     Sectors.spread(payload, 0, contentBytes, buffer, offset, 0);
@@ -517,12 +524,14 @@ public record Superblock(
     boolean hasDescent = (buffer.getInt(offset + 92) & HAS_DESCENT) != 0;
     int notesBytes = (buffer.getInt(offset + 92) & HAS_LOG_NOTES) == 0 ? 0 : LogMetadata.BYTES;
     int indexBytes = (buffer.getInt(offset + 92) & HAS_RESTRICTION_INDEX) == 0 ? 0 : Long.BYTES;
+    int fenceBytes = (buffer.getInt(offset + 92) & HAS_FENCE_INDEX) == 0 ? 0 : Long.BYTES;
     ClusterId cluster = cluster(buffer.getLong(offset + 24), buffer.getLong(offset + 32));
     boolean adds =
         Math.min(Math.min(rows, segments), Math.min(fileCount, voterCount)) >= 0
             && Math.max(rows, Math.max(fileCount, voterCount)) <= SLOT_BYTES
             && segments <= fileCount
-            && contentBytes >= rowsEnd(voterCount, rows, fileCount) + notesBytes + indexBytes;
+            && contentBytes
+                >= rowsEnd(voterCount, rows, fileCount) + notesBytes + indexBytes + fenceBytes;
     if (!adds || cluster == null) {
       return null;
     }
@@ -561,6 +570,7 @@ public record Superblock(
     ByteBuffer rest = buffer.slice(at, offset + contentBytes - at);
     LogMetadata logNotes = notesBytes == 0 ? LogMetadata.NONE : LogMetadata.decode(rest);
     long restrictionIndex = indexBytes == 0 ? 0 : rest.getLong();
+    long fenceIndex = fenceBytes == 0 ? 0 : rest.getLong();
     boolean hasEndedDoubts = (buffer.getInt(offset + 92) & HAS_ENDED_DOUBTS) != 0;
     RecoveredGroups endedDoubts =
         hasEndedDoubts ? RecoveredGroups.decode(rest) : RecoveredGroups.NONE;
@@ -581,7 +591,10 @@ public record Superblock(
         buffer.getLong(offset + 96),
         voters,
         hardStates,
-        logNotes.with(endedDoubts).withRestrictionIndex(restrictionIndex),
+        logNotes
+            .with(endedDoubts)
+            .withRestrictionIndex(restrictionIndex)
+            .withFenceIndex(fenceIndex),
         descent);
   }
 

@@ -30,6 +30,9 @@ public final class SuperblockNotes {
   /** The version of the superblock that ends the doubt from damage. */
   private long healedVersion;
 
+  /** The version of the superblock that last raised the {@link #fenceIndex}. */
+  private long fenceVersion;
+
   public SuperblockNotes(SuperblockStore store) {
     this.store = store;
   }
@@ -163,6 +166,28 @@ public final class SuperblockNotes {
     if (isRestricted != isAccessRestricted()) {
       mapCommitVersion = writeFlag(Superblock.ACCESS_RESTRICTED, isRestricted);
     }
+  }
+
+  /** See {@link LogMetadata#fenceIndex}. */
+  public long fenceIndex() {
+    return store.current().logNotes().fenceIndex();
+  }
+
+  /** Saves the peers' minimum index of the users, unless a restart would reach it anyway. */
+  public void saveFence(long minIndex) {
+    long index = minIndex > mapCommitIndex() ? minIndex : 0;
+    if (index != fenceIndex() && !isClosing()) {
+      boolean isRaised = index > fenceIndex();
+      riseTo(FeatureGate.USER_FENCING.level()); // a minimum can come before the map
+      long version =
+          store.write(store.current().with(store.current().logNotes().withFenceIndex(index)));
+      fenceVersion = isRaised ? version : fenceVersion;
+    }
+  }
+
+  /** Whether the log must wait, because a restart would find newer data without the fence. */
+  public boolean isSavingFence() {
+    return store.durableVersion() < fenceVersion;
   }
 
   /** Whether {@link #mapCommitIndex} and {@link #hasUsers} are on disk. */

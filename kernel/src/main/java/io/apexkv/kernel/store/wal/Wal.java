@@ -136,7 +136,11 @@ public final class Wal implements LogGauge {
 
   /** True if a batch may be staged and submitted now. */
   public boolean idle() {
-    return serving && !owesHardStates && !notes().isClosing() && isIdle();
+    return serving
+        && !owesHardStates
+        && !notes().isClosing()
+        && !notes().isSavingFence()
+        && isIdle();
   }
 
   /** True if it is not {@link #idle} for want of room, but {@link #hardState} may be called. */

@@ -53,6 +53,16 @@ class SuperblockTest {
   }
 
   @Test
+  void theIndexOfAFenceComesBack() {
+    for (long restrictionIndex : new long[] {0, 20}) {
+      LogMetadata notes =
+          LogMetadata.NONE.withRestrictionIndex(restrictionIndex).withFenceIndex(30);
+      Superblock fenced = BLOCK.raisedTo(ClusterLevel.FOUR).with(notes);
+      assertEquals(fenced, decode(encode(fenced, new byte[0])).copy());
+    }
+  }
+
+  @Test
   void aCopyOfAChangedClusterHasAHigherVersionAndComesBack() {
     Superblock changed =
         BLOCK

@@ -38,14 +38,13 @@ final class FenceModel {
 
   private record Confirmation(long effectiveNanos, int node, int version) {}
 
-  /** The state when a value was written, by node. */
-  private record Write(int[] effective, long[] lives) {}
-
   private final World world;
   private final boolean applies;
   private final long delayNanos;
   private final ArrayDeque<Confirmation> pending = new ArrayDeque<>();
-  private final List<Write> writes = new ArrayList<>();
+
+  /** By value: {@link #effective} when it was written. */
+  private final List<int[]> effectiveAtWrite = new ArrayList<>();
 
   /** By node: the newest table whose grace period has ended. The array is copy-on-write. */
   private int[] effective;
@@ -70,19 +69,18 @@ final class FenceModel {
       effective = effective.clone();
       effective[due.node()] = due.version();
     }
-    writes.add(new Write(effective, nodes().mapToLong(id -> world.node(id).lives()).toArray()));
+    effectiveAtWrite.add(effective);
   }
 
-  /** 0 after a restart, in which a node forgets what it has heard. */
   int minVersion(int node, int value) {
-    Write write = writes.get(value);
-    if (!applies || write.lives()[node - 1] != world.node(node).lives()) {
+    if (!applies) {
       return 0;
     }
-    return nodes().filter(id -> id != node).map(id -> write.effective()[id]).min().orElse(0);
-  }
-
-  private IntStream nodes() {
-    return IntStream.rangeClosed(1, world.size());
+    int[] atWrite = effectiveAtWrite.get(value);
+    return IntStream.rangeClosed(1, world.size())
+        .filter(id -> id != node)
+        .map(id -> atWrite[id])
+        .min()
+        .orElse(0);
   }
 }
