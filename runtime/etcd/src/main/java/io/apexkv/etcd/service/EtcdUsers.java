@@ -13,7 +13,9 @@ import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -61,10 +63,12 @@ record EtcdUsers(UserTable table, int keyspace, int level) {
 
   /** Whether any caller may lose its access if the table is replaced by another. */
   boolean isRestrictedBy(UserTable next) {
+    Map<String, RoleRow> roles = new HashMap<>();
+    next.roles().forEach(role -> roles.put(role.name(), role));
     return (!isEnabled() && with(next).isEnabled())
         || !Objects.equals(ClosedPort.of(table), ClosedPort.of(next))
         || !table.users().stream().allMatch(user -> covers(next.user(user.id()), user))
-        || !table.roles().stream().allMatch(role -> covers(next.roleNamed(role.name()), role));
+        || !table.roles().stream().allMatch(role -> covers(roles.get(role.name()), role));
   }
 
   private static boolean covers(@Nullable UserRow next, UserRow user) {

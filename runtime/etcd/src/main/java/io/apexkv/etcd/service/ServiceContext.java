@@ -101,7 +101,7 @@ final class ServiceContext {
       MemberDirectory members,
       @Nullable LocalMember local) {
     this.local = local;
-    replica = local == null ? link.lastResponder() : local.settings().address();
+    replica = chooseReplica(link, local);
     userGate =
         new UserTableGate(
             link, scheduler, this::leaderStatus, this::refresh, settings.memoryBytes());
@@ -135,6 +135,10 @@ final class ServiceContext {
     compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
     holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
     scheduler.schedule(TICK, this::tick);
+  }
+
+  private static String chooseReplica(ClusterAccess link, @Nullable LocalMember local) {
+    return local == null ? link.lastResponder() : local.settings().address();
   }
 
   long memberId() {
@@ -326,7 +330,7 @@ final class ServiceContext {
     long askedNanos = link.leaderStatus().askedNanos();
     silentTicks = askedNanos == lastAskedNanos ? silentTicks + 1 : 0;
     lastAskedNanos = askedNanos;
-    replica = local == null ? link.lastResponder() : local.settings().address();
+    replica = chooseReplica(link, local);
     refresh();
     if (!hasLeader()) {
       recheckCalls(false);
