@@ -66,7 +66,13 @@ final class PeerEvents implements PeerListener {
             cluster.levels,
             links,
             cluster.rollbackGuard);
-    router.onMinUsersIndex(frontend::fenceUsers);
+    router.onMinUsersIndex(this::heardMinUsersIndex);
+  }
+
+  private void heardMinUsersIndex(int peer, long minIndex) {
+    if (frontend.fenceUsers(peer, minIndex) && node.life().isRecovered()) {
+      cluster.membership.saveFence(); // before the frame can start a snapshot fetch
+    }
   }
 
   void flush(long nowNanos) {

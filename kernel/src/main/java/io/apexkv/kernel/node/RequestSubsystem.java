@@ -278,11 +278,17 @@ final class RequestSubsystem {
     followUsers();
   }
 
-  /** Closes the clients' connections at once if a peer's frame fences this node. */
-  void fenceUsers(int peer, long minIndex) {
-    if (replicas.users.fence().heard(peer, minIndex)) {
+  /**
+   * Closes the clients' connections at once if a peer's frame fences this node.
+   *
+   * @return whether the peers' minimum has changed
+   */
+  boolean fenceUsers(int peer, long minIndex) {
+    boolean hasChanged = replicas.users.fence().heard(peer, minIndex);
+    if (hasChanged) {
       followUsers();
     }
+    return hasChanged;
   }
 
   /** The index follows the permissions, because a revoked connection forwards nothing more. */

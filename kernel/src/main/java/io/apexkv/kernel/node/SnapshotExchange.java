@@ -95,7 +95,7 @@ final class SnapshotExchange implements TransferOwner {
 
   @Override
   public boolean riseTo(int level) {
-    return wal.notes().riseTo(level);
+    return wal.notes().riseTo(level) && !wal.notes().isSavingFence();
   }
 
   @Override

@@ -6,7 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.PeerFrame;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +87,21 @@ final class FetchTest {
     cluster.connectAll();
     assertCaughtUp(1);
     assertEquals(1, lagging.traced("LOG_GIVEN_UP 1"));
+  }
+
+  @Test
+  void noFetchBeginsBeforeAFenceIsDurable() {
+    cluster.raiseLevel(ClusterLevel.FOUR);
+    cluster.run(1_000);
+    lag();
+    Payload users = new Payload().u64(0).raw(UserCodec.encode(UsersTest.withAdmin(UserTable.OPEN)));
+    assertEquals("OK", MiniClient.ordered(cluster, leader, 4).ask(ClientCommand.SET_USERS, users));
+    cluster.run(1_100);
+    lagging.superblockHangs = true;
+    int[] pieces = countPieces();
+    cluster.connectAll();
+    cluster.run(2_000);
+    assertEquals(0, pieces[0]);
   }
 
   @Test

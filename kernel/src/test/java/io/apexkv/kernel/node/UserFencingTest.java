@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that has missed a change of the users serves no client until it has caught up. */
 final class UserFencingTest {
@@ -149,12 +150,16 @@ final class UserFencingTest {
     assertEquals(0, StrangerTest.superblock(away).logNotes().fenceIndex());
   }
 
-  @Test
-  void theLogTakesNoNewDataBeforeTheFenceIsDurable() {
-    dropGroupZeroTo(away);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLogTakesNoNewDataBeforeTheFenceOrTheTableIsDurable(boolean missesTable) {
+    cluster.run(1_000);
+    if (missesTable) {
+      dropGroupZeroTo(away);
+    }
+    away.superblockHangs = true;
     setUsers(OPEN.withDefaultOff());
     cluster.run(GRACE_MILLIS / 2);
-    away.superblockHangs = true;
     asServer(leader).write("k", "old");
     cluster.run(GRACE_MILLIS);
     long durable = away.kernel.view(1).durableIndex();

@@ -30,7 +30,10 @@ public final class SuperblockNotes {
   /** The version of the superblock that ends the doubt from damage. */
   private long healedVersion;
 
-  /** The version of the superblock that last raised the {@link #fenceIndex}. */
+  /** The last argument of {@link #saveFence}. */
+  private long minUsersIndex;
+
+  /** The version of the superblock from which a restart respects that minimum. */
   private long fenceVersion;
 
   public SuperblockNotes(SuperblockStore store) {
@@ -177,15 +180,19 @@ public final class SuperblockNotes {
   public void saveFence(long minIndex) {
     long index = minIndex > mapCommitIndex() ? minIndex : 0;
     if (index != fenceIndex() && !isClosing()) {
-      boolean isRaised = index > fenceIndex();
       riseTo(FeatureGate.USER_FENCING.level()); // a minimum can come before the map
+      boolean isRaised = index > fenceIndex();
       long version =
           store.write(store.current().with(store.current().logNotes().withFenceIndex(index)));
       fenceVersion = isRaised ? version : fenceVersion;
     }
+    if (minIndex > minUsersIndex && index == 0) {
+      fenceVersion = Math.max(fenceVersion, mapCommitVersion);
+    }
+    minUsersIndex = minIndex;
   }
 
-  /** Whether the log must wait, because a restart would find newer data without the fence. */
+  /** Whether new data must wait, because a restart would find it without the fence. */
   public boolean isSavingFence() {
     return store.durableVersion() < fenceVersion;
   }

@@ -151,7 +151,7 @@ public final class Wal implements LogGauge {
         && !isWriting()
         && writer.isEmpty()
         && !notes().isClosing()
-        && !idle();
+        && (owesHardStates || !isIdle());
   }
 
   /** Whether the log has a {@link #loss}, and is not cut yet. Nobody else may change its files. */
