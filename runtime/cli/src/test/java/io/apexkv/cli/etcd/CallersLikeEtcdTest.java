@@ -55,9 +55,7 @@ import io.grpc.stub.ClientCalls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,9 +77,6 @@ class CallersLikeEtcdTest {
   private static final AuthSettings AUTH = new AuthSettings(false, 4, Duration.ofHours(1), true);
 
   private final SeededRequests draw = new SeededRequests(Long.getLong("etcd.seed", 1));
-
-  /** The caller that has granted each lease. */
-  private final Map<Long, Caller> owners = new HashMap<>();
 
   @Test
   void everyCallerGetsTheAnswersOfEtcd(@TempDir Path directory) throws Exception {
@@ -191,20 +186,13 @@ class CallersLikeEtcdTest {
     }
   }
 
-  private boolean owns(Caller caller, long lease) {
-    Caller owner = owners.get(lease); // all certificates that name no user count as one
-    return owner != null
-        && (owner.user().equals(caller.user())
-            || (owner.both().hasCertificate && caller.both().hasCertificate));
-  }
-
   private void data(Caller caller) {
     TwoStores both = caller.both();
     long id = draw.lease();
     switch (draw.below(16)) {
       case 0, 1, 2, 3 -> {
         PutRequest put = draw.oneIn(3) ? draw.put().toBuilder().setLease(id).build() : draw.put();
-        both.ask(KVGrpc.getPutMethod(), put, owns(caller, put.getLease()))
+        both.ask(KVGrpc.getPutMethod(), put)
             .ifPresent(reply -> draw.revision = reply.getHeader().getRevision());
       }
       case 4, 5 -> {
@@ -223,26 +211,21 @@ class CallersLikeEtcdTest {
       case 9 -> both.ask(KVGrpc.getDeleteRangeMethod(), draw.delete());
       case 10 ->
           both.ask(
-              LeaseGrpc.getLeaseRevokeMethod(),
-              LeaseRevokeRequest.newBuilder().setID(id).build(),
-              owns(caller, id));
+              LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id).build());
       case 11 ->
           both.ask(
               LeaseGrpc.getLeaseKeepAliveMethod(),
-              LeaseKeepAliveRequest.newBuilder().setID(id).build(),
-              owns(caller, id));
+              LeaseKeepAliveRequest.newBuilder().setID(id).build());
       case 12 ->
           both.ask(
               LeaseGrpc.getLeaseTimeToLiveMethod(),
-              LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(draw.oneIn(2)).build(),
-              owns(caller, id));
+              LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(draw.oneIn(2)).build());
       case 13 ->
           both.ask(ProtocolExtensions.LEASES, Empty.getDefaultInstance(), !caller.user().isEmpty());
       default ->
           both.ask(
-                  LeaseGrpc.getLeaseGrantMethod(),
-                  LeaseGrantRequest.newBuilder().setID(id).setTTL(100_000).build())
-              .ifPresent(_ -> owners.put(id, caller));
+              LeaseGrpc.getLeaseGrantMethod(),
+              LeaseGrantRequest.newBuilder().setID(id).setTTL(100_000).build());
     }
   }
 

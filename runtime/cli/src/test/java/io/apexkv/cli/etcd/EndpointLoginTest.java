@@ -28,7 +28,11 @@ import io.apexkv.server.access.Secrets;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleRevokePermissionRequest;
 import io.etcd.jetcd.api.AuthUserChangePasswordRequest;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.Permission;
+import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.Role;
 import io.etcd.jetcd.api.User;
 import java.nio.charset.StandardCharsets;
@@ -224,6 +228,26 @@ class EndpointLoginTest {
   private static String post(RawEtcd as, String path, String body) throws Exception {
     return RawEtcd.post(likeEtcd.url() + "/v3/auth/user/" + path, body.replace('\'', '"'), as.token)
         .substring(0, 3);
+  }
+
+  @Test
+  void aUsersOwnLeaseGivesNoAccessToOtherKeys() throws Exception {
+    try (RawEtcd root = logIn(likeEtcd, "root", "pw");
+        RawEtcd two = logIn(likeEtcd, "two", "pw")) {
+      long lease = two.grant();
+      var put = PutRequest.newBuilder().setLease(lease);
+      root.kv.put(put.setKey(bytes("private")).build());
+      var renewal = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+      var withKeys = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+
+      assertEquals(TwoStores.DENIED, statusOf(() -> two.leases.leaseTimeToLive(withKeys)));
+      assertEquals(
+          TwoStores.DENIED, statusOf(() -> two.call(LeaseGrpc.getLeaseKeepAliveMethod(), renewal)));
+      assertEquals(TwoStores.DENIED, statusOf(() -> two.kv.put(put.setKey(bytes("a1")).build())));
+      assertEquals(TwoStores.DENIED, statusOf(() -> two.revoke(lease)));
+      assertEquals(1, root.leases.leaseTimeToLive(withKeys).getKeysCount());
+      root.revoke(lease);
+    }
   }
 
   @Test

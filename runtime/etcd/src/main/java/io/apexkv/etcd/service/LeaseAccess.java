@@ -22,9 +22,9 @@ import java.util.function.Predicate;
 
 /**
  * etcd's rule for leases: a user may use any lease whose keys it may all write, and list the keys
- * if it may read them all. The nodes know only a lease's owner. So a request that finds no lease of
- * its user is sent again without an owner. A write then carries the keys that the user may not
- * write, and the nodes check them atomically. For a read, the answer's keys are checked.
+ * if it may read them all. That holds for its own leases too. The nodes know only a lease's owner,
+ * so a request is sent without one. A write carries the keys that the user may not write, and the
+ * nodes check them atomically. For a read, the answer's keys are checked.
  */
 record LeaseAccess(EtcdCall<?> call) {
 
@@ -39,25 +39,14 @@ record LeaseAccess(EtcdCall<?> call) {
     }
     ClientRequest shared = request.copyOfHistory();
     shared.historyPayload().putInt(RevisionRequest.OWNER_AT, 0);
-    boolean reads = parsed.clause().kind() == RevisionClause.LEASE;
-    if (reads && !parsed.clause().has(RevisionClause.DETAILS)) {
-      unchecked.submit(shared, then);
-      return;
+    if (parsed.clause().kind() == RevisionClause.LEASE) {
+      submitChecked(shared, this::mayReadKeys, then);
+    } else if (call.allows(FeatureGate.LEASE_GUARDS)) {
+      submitChecked(
+          guarded(shared), answer -> !hasStatus(answer, RevisionAnswer.LEASE_GUARDED), then);
+    } else {
+      submitUnguarded(request, shared, then);
     }
-    unchecked.submit(
-        request,
-        outcome -> {
-          if (call.hasEnded() || !hasStatus(outcome, RevisionAnswer.NO_LEASE)) {
-            then.completed(outcome);
-          } else if (reads) {
-            submitChecked(shared, this::mayReadKeys, then);
-          } else if (call.allows(FeatureGate.LEASE_GUARDS)) {
-            submitChecked(
-                guarded(shared), answer -> !hasStatus(answer, RevisionAnswer.LEASE_GUARDED), then);
-          } else {
-            submitUnguarded(shared, () -> then.completed(outcome), then);
-          }
-        });
   }
 
   private void submitChecked(ClientRequest request, Predicate<Outcome> isAllowed, Completion then) {
@@ -71,29 +60,42 @@ record LeaseAccess(EtcdCall<?> call) {
             });
   }
 
-  /**
-   * Below level 4, the keys are checked before the write. A revocation is refused, because it could
-   * delete a key that is attached in between.
-   */
-  private void submitUnguarded(ClientRequest write, Runnable onMissing, Completion then) {
-    RevisionClause clause = CallerAuthorizer.parse(write).clause();
-    if (clause.kind() == RevisionClause.REVOKE) {
-      call.keyspaceUnchecked()
-          .lease(
-              clause.number(),
-              false,
-              LeaseService.foundOrMissing(
-                  call, _ -> call.end(EtcdErrors.PERMISSION_DENIED), _ -> onMissing.run()));
-      return;
-    }
-
+  /** Below level 4, the keys are checked before the write. */
+  private void submitUnguarded(ClientRequest owned, ClientRequest shared, Completion then) {
+    RevisionClause clause = CallerAuthorizer.parse(shared).clause();
     check(
         leasesOf(clause).iterator(),
         Permission.WRITE,
         isAllowed -> {
           EtcdErrors.require(isAllowed, EtcdErrors.PERMISSION_DENIED);
-          call.keyspaceUnchecked().sender().submit(write, then);
+          if (clause.kind() == RevisionClause.REVOKE) {
+            revokeOwn(owned, clause.number(), then);
+          } else {
+            call.keyspaceUnchecked().sender().submit(shared, then);
+          }
         });
+  }
+
+  /** Refuses another user's lease, whose owner could attach a key after the check. */
+  private void revokeOwn(ClientRequest revocation, long lease, Completion then) {
+    call.keyspaceUnchecked()
+        .sender()
+        .submit(
+            revocation,
+            outcome -> {
+              if (call.hasEnded() || !hasStatus(outcome, RevisionAnswer.NO_LEASE)) {
+                then.completed(outcome);
+                return;
+              }
+              call.keyspaceUnchecked()
+                  .lease(
+                      lease,
+                      false,
+                      LeaseService.foundOrMissing(
+                          call,
+                          _ -> call.end(EtcdErrors.PERMISSION_DENIED),
+                          _ -> then.completed(outcome)));
+            });
   }
 
   private static boolean hasStatus(Outcome outcome, int status) {
