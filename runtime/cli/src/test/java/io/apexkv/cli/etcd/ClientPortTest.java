@@ -267,10 +267,12 @@ class ClientPortTest {
         stalled.add(stalling.watch(watching("stall/")));
       }
       List<Long> revisions = new ArrayList<>();
-      for (int i = 0; i < 8; i++) {
-        revisions.add(client.put("stall/" + i, VALUE));
+      for (int i = 0; i <= 8; i++) {
+        // gRPC prefetches one message. While it reads a large one, streams would resume one by one.
+        revisions.add(client.put("stall/" + i, i == 0 ? "" : VALUE));
         assertEquals(revisions.getLast(), quick.next().getEvents(0).getKv().getModRevision());
-        assertTrue(metric("apexkv_etcd_unsent_bytes") < 8 << 20);
+        double unsent = metric("apexkv_etcd_unsent_bytes");
+        assertTrue(unsent < 8 << 20, unsent + " bytes after event " + i);
       }
       for (RawWatches resumed : List.of(stalled.getFirst(), stalled.getLast())) {
         List<Long> seen = new ArrayList<>();
