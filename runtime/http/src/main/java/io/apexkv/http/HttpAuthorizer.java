@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Authenticates and authorizes an HTTP request. HTTP reaches the kernel through one client with the
- * node's own permissions, so each endpoint must check here before it uses that client.
+ * Authenticates and authorizes an HTTP request. The {@link KeyClients} have the node's own
+ * permissions, so each endpoint must check here before it uses them.
  */
 final class HttpAuthorizer {
 
@@ -30,6 +30,10 @@ final class HttpAuthorizer {
 
   private final HttpCall call;
   private final AuthContext authContext;
+
+  // The request's check of its keys.
+  private Predicate<Permissions> allowsKeys = _ -> false;
+  private String keysDenial = "";
 
   private HttpAuthorizer(HttpCall call, AuthContext authContext) {
     this.call = call;
@@ -124,7 +128,7 @@ final class HttpAuthorizer {
         Permissions.denial(Permission.READ, "all keys of this list; give it one of its prefixes"));
   }
 
-  /** Authorizes a watch. Also called before each of its events. */
+  /** Authorizes a watch. */
   void requirePrefix(byte[] prefix) throws HttpRefusal {
     requireWithCurrentUsers(
         granted ->
@@ -142,15 +146,22 @@ final class HttpAuthorizer {
     return named == null ? NO_KEYSPACE : named.id();
   }
 
-  /**
-   * Other nodes serve keys while this node starts, so a stale user table must not authorize them.
-   */
   private void requireWithCurrentUsers(Predicate<Permissions> allows, String denial)
       throws HttpRefusal {
+    allowsKeys = allows;
+    keysDenial = denial;
+    requireAgain();
+  }
+
+  /**
+   * Authorizes the request's keys with the users that this node has now. Other nodes serve keys
+   * while this one starts or is fenced, so a stale user table must not authorize them.
+   */
+  void requireAgain() throws HttpRefusal {
     if (!authContext.known().isCurrent()) {
       throw unavailable(LoginFailure.TOO_EARLY);
     }
-    require(allows, denial);
+    require(allowsKeys, keysDenial);
   }
 
   private void require(Predicate<Permissions> allows, String denial) throws HttpRefusal {

@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import io.apexkv.client.ApexClient;
 import java.io.IOException;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -27,7 +26,7 @@ final class HttpRoutes {
   private final Quota polls = new Quota(4, "updates of dashboards");
 
   private final BrowserGuard guard;
-  private final OnFirstUse<ApexClient> client;
+  private final KeyClients clients;
   private final KeyEndpoint keys;
   private final ListEndpoint lists;
   private final WatchEndpoint watches;
@@ -44,12 +43,10 @@ final class HttpRoutes {
     int mostWatches = Math.ceilDiv(connections, 4);
 
     guard = new BrowserGuard(settings, node.settings());
-    client =
-        new OnFirstUse<>(
-            () -> node.dialer().through(node.routes()).client(node.localAddress()).build());
-    keys = new KeyEndpoint(client, node.localAddress());
-    lists = new ListEndpoint(client, node.localAddress());
-    watches = new WatchEndpoint(client, mostWatches);
+    clients = new KeyClients(node);
+    keys = new KeyEndpoint(clients, node.localAddress());
+    lists = new ListEndpoint(clients, node.localAddress());
+    watches = new WatchEndpoint(clients::direct, keys, mostWatches);
     survey = new ClusterSurvey(node);
     keyspaces = new KeyspacesEndpoint(node, survey);
     health = new HealthEndpoint(node, new ReadinessCheck(node, survey, keyspaces));
@@ -165,7 +162,7 @@ final class HttpRoutes {
   }
 
   void close() {
-    client.ifMade(ApexClient::close);
+    clients.close();
     survey.close();
   }
 }

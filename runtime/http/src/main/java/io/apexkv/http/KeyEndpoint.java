@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
@@ -48,12 +47,12 @@ final class KeyEndpoint {
   /** Without a leader, waiting reads of the default keyspace take all the places above. */
   private final Quota quorumReads = new Quota(16, "reads of quorum keyspaces");
 
-  private final Supplier<ApexClient> client;
+  private final KeyClients clients;
   private final QuorumKeys quorumKeys;
 
-  KeyEndpoint(Supplier<ApexClient> client, String ownAddress) {
-    this.client = client;
-    quorumKeys = new QuorumKeys(client, ownAddress);
+  KeyEndpoint(KeyClients clients, String ownAddress) {
+    this.clients = clients;
+    quorumKeys = new QuorumKeys(clients::direct, ownAddress);
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
@@ -86,7 +85,8 @@ final class KeyEndpoint {
       }
       case "GET" -> {
         ReadFrom from = readFrom(call);
-        Outcome.Item item = read(reads, () -> item(key, from), one -> one.value().length, large);
+        Outcome.Item item =
+            read(reads, () -> item(call, key, from), one -> one.value().length, large);
         setTag(call, item.version());
         send(call, condition, item.version(), item.value());
       }
@@ -104,11 +104,12 @@ final class KeyEndpoint {
           case "GET", "HEAD" ->
               read(
                   quorumReads,
-                  () -> quorumKeys.ask(ClientRequest.getIn(keyspace, key)),
+                  () -> quorumKeys.get(call, keyspace, key),
                   found -> found.value().map(value -> value.length).orElse(0),
                   large);
-          case "PUT" -> quorumKeys.ask(ClientRequest.putIn(keyspace, key, body(call, large)));
-          case "DELETE" -> quorumKeys.ask(ClientRequest.deleteIn(keyspace, key));
+          case "PUT" ->
+              quorumKeys.write(call, ClientRequest.putIn(keyspace, key, body(call, large)));
+          case "DELETE" -> quorumKeys.write(call, ClientRequest.deleteIn(keyspace, key));
           default -> throw call.wrongMethod(METHODS);
         };
     QuorumKeys.setHeaders(call, answer);
@@ -132,8 +133,21 @@ final class KeyEndpoint {
     return isAtReplica ? ReadFrom.ANY_REPLICA : ReadFrom.LEADER;
   }
 
-  private Outcome.Item item(byte[] key, ReadFrom from) throws HttpRefusal {
-    Outcome outcome = ask(client.get(), ClientRequest.getItem(key, from)).join();
+  private Outcome askToRead(HttpCall call, ClientRequest request) throws HttpRefusal {
+    Outcome outcome = ask(clients.forReads(), request).join();
+    call.rights().requireAgain();
+    return outcome;
+  }
+
+  /** Authorizes a request again, with users that a read from the key's leader shows current. */
+  void confirmRights(HttpCall call, byte[] key) throws HttpRefusal {
+    if (clients.hasUsers()) {
+      var _ = metadata(call, key, ReadFrom.LEADER);
+    }
+  }
+
+  private Outcome.Item item(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
+    Outcome outcome = askToRead(call, ClientRequest.getItem(key, from));
     if (!(outcome instanceof Outcome.Item item)) {
       throw HttpRefusal.of(outcome);
     }
@@ -273,6 +287,7 @@ final class KeyEndpoint {
     if (comparison == null) {
       return writeAfterReading(call, key, condition, operation);
     }
+    confirmRights(call, key);
     TransactionResult result = transact(operation.apply(comparison));
     if (!result.succeeded()) {
       throw HttpRefusal.conditionFailed();
@@ -308,10 +323,10 @@ final class KeyEndpoint {
   private Metadata metadata(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
     try (Quota.Claim read = reads.claim(call.connection())) {
       read.take();
-      Outcome outcome = ask(client.get(), ClientRequest.getLength(key, from)).join();
+      Outcome outcome = askToRead(call, ClientRequest.getLength(key, from));
       if (outcome instanceof Outcome.Failed(String message)
           && ErrorWord.of(message) == ErrorWord.UNSUPPORTED) {
-        outcome = ask(client.get(), ClientRequest.getItem(key, from)).join(); // an older leader
+        outcome = askToRead(call, ClientRequest.getItem(key, from)); // an older leader
       }
       return switch (outcome) {
         case TransactionResult result ->
@@ -324,7 +339,7 @@ final class KeyEndpoint {
   }
 
   private TransactionResult transact(Transaction transaction) throws HttpRefusal {
-    Outcome outcome = ask(client.get(), ClientRequest.transact(transaction)).join();
+    Outcome outcome = ask(clients.direct(), ClientRequest.transact(transaction)).join();
     if (!(outcome instanceof TransactionResult result)) {
       throw HttpRefusal.of(outcome);
     }

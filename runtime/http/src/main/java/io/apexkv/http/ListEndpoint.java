@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.KeyValue;
@@ -11,7 +10,6 @@ import io.apexkv.kernel.wire.ScanRange;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import tools.jackson.core.JsonGenerator;
 
@@ -28,12 +26,12 @@ final class ListEndpoint {
   /** Without a leader, waiting lists of the default keyspace take all the places above. */
   private final Quota quorumLists = new Quota(4, "lists of quorum keyspaces");
 
-  private final Supplier<ApexClient> client;
+  private final KeyClients clients;
   private final QuorumKeys quorumKeys;
 
-  ListEndpoint(Supplier<ApexClient> client, String ownAddress) {
-    this.client = client;
-    quorumKeys = new QuorumKeys(client, ownAddress);
+  ListEndpoint(KeyClients clients, String ownAddress) {
+    this.clients = clients;
+    quorumKeys = new QuorumKeys(clients::direct, ownAddress);
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
@@ -56,6 +54,7 @@ final class ListEndpoint {
       } else {
         read(scan.limit(limit), first);
       }
+      call.rights().requireAgain();
       byte[] rest = first.rest();
       StreamedAnswer answer = call.stream("application/json");
       answer.object(
@@ -98,14 +97,14 @@ final class ListEndpoint {
 
   private List<Long> groups(Scan scan) throws HttpRefusal {
     try {
-      return client.get().groups(scan);
+      return clients.forReads().groups(scan);
     } catch (FailedException failed) {
       throw HttpRefusal.of(failed);
     }
   }
 
   private CompletableFuture<Outcome> ask(long group, Scan scan) {
-    return KeyEndpoint.ask(client.get(), ClientRequest.scan(group, scan));
+    return KeyEndpoint.ask(clients.forReads(), ClientRequest.scan(group, scan));
   }
 
   private static void write(JsonGenerator json, KeyValue item, boolean keysOnly, boolean isQuorum) {

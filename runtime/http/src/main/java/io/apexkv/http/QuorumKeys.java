@@ -45,11 +45,14 @@ final class QuorumKeys {
     return query.keyspace();
   }
 
-  /**
-   * Lets this node coordinate a request. A write through another node would end as unknown if that
-   * one had just been cut off.
-   */
-  Stamped ask(ClientRequest request) throws HttpRefusal {
+  Stamped get(HttpCall call, String keyspace, byte[] key) throws HttpRefusal {
+    Stamped found = (Stamped) answer(ClientRequest.getIn(keyspace, key));
+    call.rights().requireAgain();
+    return found;
+  }
+
+  Stamped write(HttpCall call, ClientRequest request) throws HttpRefusal {
+    call.rights().requireAgain(); // the body may have come late
     return (Stamped) answer(request);
   }
 
@@ -58,6 +61,10 @@ final class QuorumKeys {
     return (Page) answer(ClientRequest.scanIn(keyspace, scan));
   }
 
+  /**
+   * Lets this node coordinate a request. A write through another node would end as unknown if that
+   * one had just been cut off.
+   */
   private Outcome answer(ClientRequest request) throws HttpRefusal {
     return switch (KeyEndpoint.ask(client.get(), request.through(ownAddress)).join()) {
       case Stamped stamped -> stamped;

@@ -31,6 +31,9 @@ final class WatchEndpoint {
   /** Only a write finds out that a reader has left. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
+  /** Events that follow a confirmation of the reader's rights this soon need no other. */
+  private static final long CONFIRMED_NANOS = Duration.ofMillis(100).toNanos();
+
   /** Of all groups of a watch together. */
   private static final int WINDOW_BYTES = 256 << 10;
 
@@ -44,14 +47,16 @@ final class WatchEndpoint {
   private static final int GROUPS_A_NARROW_PLACE = 4;
 
   private final Supplier<ApexClient> client;
+  private final KeyEndpoint keys;
   private final Quota wide;
   private final Quota narrow;
 
   /** The connections of all watches, and whether their readers have closed their side. */
   private final Map<HttpConnection, Boolean> hasEnded = new ConcurrentHashMap<>();
 
-  WatchEndpoint(Supplier<ApexClient> client, int mostWatches) {
+  WatchEndpoint(Supplier<ApexClient> client, KeyEndpoint keys, int mostWatches) {
     this.client = client;
+    this.keys = keys;
     wide = new Quota(Math.min(MOST_WIDE, mostWatches), "watches");
     narrow = new Quota(Math.clamp(mostWatches - (long) MOST_WIDE, 0, MOST_NARROW), "more watches");
   }
@@ -102,7 +107,7 @@ final class WatchEndpoint {
         StreamedAnswer answer = call.stream(TYPE);
         if (!call.isHead()) {
           noticeEnd(call.connection());
-          follow(watch, watched, call, answer);
+          follow(watch, call, answer);
         }
         answer.end();
       } finally {
@@ -189,9 +194,9 @@ final class WatchEndpoint {
   }
 
   /** Returns when the watch has ended, and throws when the reader has left. */
-  private static void follow(Watch watch, byte[] watched, HttpCall call, StreamedAnswer answer)
-      throws IOException {
+  private void follow(Watch watch, HttpCall call, StreamedAnswer answer) throws IOException {
     answer.text(withoutChange("watching", watch));
+    long confirmedUntilNanos = System.nanoTime();
     try {
       while (true) {
         Optional<WatchEvent> event = watch.next(Duration.ZERO);
@@ -200,7 +205,11 @@ final class WatchEndpoint {
           event = watch.next(KEEP_ALIVE);
         }
         call.connection().startWriteTimeout();
-        call.rights().requirePrefix(watched);
+        if (event.isPresent() && System.nanoTime() - confirmedUntilNanos >= 0) {
+          confirmedUntilNanos = System.nanoTime() + CONFIRMED_NANOS;
+          keys.confirmRights(call, event.get().key()); // it may come from another node
+        }
+        call.rights().requireAgain();
         if (event.isPresent()) {
           WatchEvent change = event.get();
           answer.text("id: " + watch.position() + "\ndata: ");
