@@ -46,7 +46,7 @@ final class HttpRoutes {
     clients = new KeyClients(node);
     keys = new KeyEndpoint(clients, node.localAddress());
     lists = new ListEndpoint(clients, node.localAddress());
-    watches = new WatchEndpoint(clients::direct, keys, mostWatches);
+    watches = new WatchEndpoint(clients, mostWatches);
     survey = new ClusterSurvey(node);
     keyspaces = new KeyspacesEndpoint(node, survey);
     health = new HealthEndpoint(node, new ReadinessCheck(node, survey, keyspaces));

@@ -2,23 +2,32 @@ package io.apexkv.http;
 
 import io.apexkv.client.AddressTranslator;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ErrorWord;
 
 /**
- * The clients through which HTTP reaches the keys. They have the node's own permissions, so no
- * other node can tell that this one has missed a change of users. But a peer's frame fences such a
- * node. So its users are current once it has served a linearizable read.
+ * The clients through which HTTP reaches the keys. They have the node's own permissions, so peers
+ * do not refuse them when the node has missed a change of users. But any frame of a peer fences the
+ * node. So a linearizable read through the node shows whether its users are current.
  */
 final class KeyClients implements AutoCloseable {
 
   private final ServedNode node;
   private final OnFirstUse<ApexClient> direct;
-  private final OnFirstUse<ApexClient> local;
+
+  // These connect only to this node. Forwarded requests are answered in order, so each has its own.
+  private final OnFirstUse<ApexClient> forConfirmations;
+  private final OnFirstUse<ApexClient> forStaleReads;
 
   KeyClients(ServedNode node) {
     this.node = node;
+    AddressTranslator local = at -> node.routes().translate(at).filter(node.localAddress()::equals);
     direct = connect(node.routes());
-    local = connect(at -> node.routes().translate(at).filter(node.localAddress()::equals));
+    forConfirmations = connect(local);
+    forStaleReads = connect(local);
   }
 
   private OnFirstUse<ApexClient> connect(AddressTranslator routes) {
@@ -31,12 +40,49 @@ final class KeyClients implements AutoCloseable {
     return direct.get();
   }
 
-  /** With users, it connects only to this node. Authorize the request again after each answer. */
-  ApexClient forReads() {
-    return hasUsers() ? local.get() : direct.get();
+  /** Sends a read of a key, and authorizes the request again when the answer has come. */
+  Outcome read(HttpCall call, byte[] key, ReadFrom from, ClientRequest request) throws HttpRefusal {
+    boolean isStale = from == ReadFrom.STALE;
+    ApexClient client = isStale && hasUsers() ? forStaleReads.get() : direct();
+    Outcome outcome = KeyEndpoint.ask(client, request).join();
+    if (isStale || outcome instanceof Outcome.Failed) {
+      call.rights().requireAgain();
+    } else {
+      confirm(call, ClientRequest.getLength(key, ReadFrom.LEADER));
+    }
+    return outcome;
   }
 
-  boolean hasUsers() {
+  /** Authorizes a request for a key again, with users that are known to be current. */
+  void confirmPermissions(HttpCall call, byte[] key) throws HttpRefusal {
+    if (hasUsers()) {
+      ClientRequest probe = ClientRequest.getLength(key, ReadFrom.LEADER);
+      requireAnswer(read(call, key, ReadFrom.LEADER, probe));
+    } else {
+      call.rights().requireAgain();
+    }
+  }
+
+  /**
+   * Sends a small linearizable read through this node, and then authorizes the request again. Its
+   * group must just have answered, because a read that waits for a leader delays all later ones.
+   */
+  void confirm(HttpCall call, ClientRequest probe) throws HttpRefusal {
+    if (hasUsers()) {
+      requireAnswer(KeyEndpoint.ask(forConfirmations.get(), probe).join());
+    }
+    call.rights().requireAgain();
+  }
+
+  /** A leader that does not support the probe is too old to fence anyone. */
+  private static void requireAnswer(Outcome outcome) throws HttpRefusal {
+    if (outcome instanceof Outcome.Failed(String message)
+        && ErrorWord.of(message) != ErrorWord.UNSUPPORTED) {
+      throw HttpRefusal.of(outcome);
+    }
+  }
+
+  private boolean hasUsers() {
     UserTable table = node.logins().known().table();
     return table == null || table.hasLogins();
   }
@@ -44,6 +90,7 @@ final class KeyClients implements AutoCloseable {
   @Override
   public void close() {
     direct.ifMade(ApexClient::close);
-    local.ifMade(ApexClient::close);
+    forConfirmations.ifMade(ApexClient::close);
+    forStaleReads.ifMade(ApexClient::close);
   }
 }

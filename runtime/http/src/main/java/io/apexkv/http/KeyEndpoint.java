@@ -133,21 +133,8 @@ final class KeyEndpoint {
     return isAtReplica ? ReadFrom.ANY_REPLICA : ReadFrom.LEADER;
   }
 
-  private Outcome askToRead(HttpCall call, ClientRequest request) throws HttpRefusal {
-    Outcome outcome = ask(clients.forReads(), request).join();
-    call.rights().requireAgain();
-    return outcome;
-  }
-
-  /** Authorizes a request again, with users that a read from the key's leader shows current. */
-  void confirmRights(HttpCall call, byte[] key) throws HttpRefusal {
-    if (clients.hasUsers()) {
-      var _ = metadata(call, key, ReadFrom.LEADER);
-    }
-  }
-
   private Outcome.Item item(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
-    Outcome outcome = askToRead(call, ClientRequest.getItem(key, from));
+    Outcome outcome = clients.read(call, key, from, ClientRequest.getItem(key, from));
     if (!(outcome instanceof Outcome.Item item)) {
       throw HttpRefusal.of(outcome);
     }
@@ -287,7 +274,7 @@ final class KeyEndpoint {
     if (comparison == null) {
       return writeAfterReading(call, key, condition, operation);
     }
-    confirmRights(call, key);
+    clients.confirmPermissions(call, key);
     TransactionResult result = transact(operation.apply(comparison));
     if (!result.succeeded()) {
       throw HttpRefusal.conditionFailed();
@@ -323,10 +310,11 @@ final class KeyEndpoint {
   private Metadata metadata(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
     try (Quota.Claim read = reads.claim(call.connection())) {
       read.take();
-      Outcome outcome = askToRead(call, ClientRequest.getLength(key, from));
+      Outcome outcome = clients.read(call, key, from, ClientRequest.getLength(key, from));
       if (outcome instanceof Outcome.Failed(String message)
           && ErrorWord.of(message) == ErrorWord.UNSUPPORTED) {
-        outcome = askToRead(call, ClientRequest.getItem(key, from)); // an older leader
+        outcome =
+            clients.read(call, key, from, ClientRequest.getItem(key, from)); // an older leader
       }
       return switch (outcome) {
         case TransactionResult result ->

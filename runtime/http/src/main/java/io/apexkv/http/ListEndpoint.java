@@ -51,10 +51,10 @@ final class ListEndpoint {
       FirstKeys first = new FirstKeys(isBackwards, limit);
       if (isQuorum) {
         first.add(quorumKeys.page(query.keyspace(), scan.limit(limit)));
+        call.rights().requireAgain();
       } else {
-        read(scan.limit(limit), first);
+        read(call, scan.limit(limit), first);
       }
-      call.rights().requireAgain();
       byte[] rest = first.rest();
       StreamedAnswer answer = call.stream("application/json");
       answer.object(
@@ -81,9 +81,9 @@ final class ListEndpoint {
     return limit;
   }
 
-  private void read(Scan scan, FirstKeys first) throws HttpRefusal {
-    for (List<Long> some :
-        groups(scan).stream().gather(Gatherers.windowFixed(PAGES_AT_ONCE)).toList()) {
+  private void read(HttpCall call, Scan scan, FirstKeys first) throws HttpRefusal {
+    List<Long> groups = groups(scan);
+    for (List<Long> some : groups.stream().gather(Gatherers.windowFixed(PAGES_AT_ONCE)).toList()) {
       Scan narrowed = first.narrow(scan);
       for (var asked : some.stream().map(group -> ask(group, narrowed)).toList()) {
         Outcome outcome = asked.join();
@@ -93,18 +93,21 @@ final class ListEndpoint {
         first.add(page);
       }
     }
+    if (!groups.isEmpty()) {
+      clients.confirm(call, ClientRequest.scan(groups.getLast(), scan.keysOnly().limit(1)));
+    }
   }
 
   private List<Long> groups(Scan scan) throws HttpRefusal {
     try {
-      return clients.forReads().groups(scan);
+      return clients.direct().groups(scan);
     } catch (FailedException failed) {
       throw HttpRefusal.of(failed);
     }
   }
 
   private CompletableFuture<Outcome> ask(long group, Scan scan) {
-    return KeyEndpoint.ask(clients.forReads(), ClientRequest.scan(group, scan));
+    return KeyEndpoint.ask(clients.direct(), ClientRequest.scan(group, scan));
   }
 
   private static void write(JsonGenerator json, KeyValue item, boolean keysOnly, boolean isQuorum) {

@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.Scan;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.concurrent.locks.LockSupport;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -31,8 +30,10 @@ final class WatchEndpoint {
   /** Only a write finds out that a reader has left. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
-  /** Events that follow a confirmation of the reader's rights this soon need no other. */
+  /** How long a confirmation of the reader's permissions stays valid for later events. */
   private static final long CONFIRMED_NANOS = Duration.ofMillis(100).toNanos();
+
+  private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Of all groups of a watch together. */
   private static final int WINDOW_BYTES = 256 << 10;
@@ -46,17 +47,15 @@ final class WatchEndpoint {
   private static final int NARROW_WINDOW_BYTES = 4 << 10;
   private static final int GROUPS_A_NARROW_PLACE = 4;
 
-  private final Supplier<ApexClient> client;
-  private final KeyEndpoint keys;
+  private final KeyClients clients;
   private final Quota wide;
   private final Quota narrow;
 
   /** The connections of all watches, and whether their readers have closed their side. */
   private final Map<HttpConnection, Boolean> hasEnded = new ConcurrentHashMap<>();
 
-  WatchEndpoint(Supplier<ApexClient> client, KeyEndpoint keys, int mostWatches) {
-    this.client = client;
-    this.keys = keys;
+  WatchEndpoint(KeyClients clients, int mostWatches) {
+    this.clients = clients;
     wide = new Quota(Math.min(MOST_WIDE, mostWatches), "watches");
     narrow = new Quota(Math.clamp(mostWatches - (long) MOST_WIDE, 0, MOST_NARROW), "more watches");
   }
@@ -142,7 +141,7 @@ final class WatchEndpoint {
 
   private Watch open(WatchRequest request) throws HttpRefusal {
     try {
-      return client.get().watch(request);
+      return clients.direct().watch(request);
     } catch (ApexException failed) {
       throw HttpRefusal.of(failed);
     }
@@ -172,7 +171,7 @@ final class WatchEndpoint {
       return 1;
     }
     try {
-      return client.get().groups(Scan.prefix(query(call).key("prefix"))).size();
+      return clients.direct().groups(Scan.prefix(query(call).key("prefix"))).size();
     } catch (ApexException failed) {
       throw HttpRefusal.of(failed);
     }
@@ -204,11 +203,11 @@ final class WatchEndpoint {
           answer.flush();
           event = watch.next(KEEP_ALIVE);
         }
-        call.connection().startWriteTimeout();
         if (event.isPresent() && System.nanoTime() - confirmedUntilNanos >= 0) {
           confirmedUntilNanos = System.nanoTime() + CONFIRMED_NANOS;
-          keys.confirmRights(call, event.get().key()); // it may come from another node
+          confirmPermissions(call, event.get().key(), answer);
         }
+        call.connection().startWriteTimeout();
         call.rights().requireAgain();
         if (event.isPresent()) {
           WatchEvent change = event.get();
@@ -224,6 +223,27 @@ final class WatchEndpoint {
       answer.text("event: failure\ndata: " + HttpRefusal.of(ended).json() + "\n\n");
     } catch (HttpRefusal revoked) {
       answer.text("event: failure\ndata: " + revoked.json() + "\n\n");
+    }
+  }
+
+  /** An event may come from another node. This holds it back while its group has no leader. */
+  private void confirmPermissions(HttpCall call, byte[] key, StreamedAnswer answer)
+      throws IOException, HttpRefusal {
+    while (true) {
+      call.connection().startWriteTimeout();
+      try {
+        clients.confirmPermissions(call, key);
+        return;
+      } catch (HttpRefusal refusal) {
+        call.connection().startWriteTimeout();
+        call.rights().requireAgain();
+        if (!refusal.isTemporary()) {
+          throw refusal;
+        }
+      }
+      answer.text("event: no-leader\ndata: {}\n\n"); // no id: the position is past the event
+      answer.flush();
+      LockSupport.parkNanos(RETRY_NANOS);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.apexkv.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.Member;
@@ -11,15 +10,12 @@ import io.apexkv.server.access.AuthState;
 import io.apexkv.server.access.Secrets;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
-import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +37,8 @@ class KeyClientsTest {
   private static final List<RunningNode> NODES = new ArrayList<>();
   private static ApexClient client;
 
-  private volatile UnaryOperator<String> peerRoute = address -> address;
+  /** Whether new connections to the own node fail. */
+  private volatile boolean refusesOwnNode;
 
   /** What the node learns when its HTTP port next connects. */
   private volatile UserTable learned = BEFORE;
@@ -92,7 +89,7 @@ class KeyClientsTest {
             address -> {
               logins.update(learned, !isFenced, KeyspaceTable.NONE);
               boolean isOwn = address.equals(settings.localAddress());
-              return Optional.of(isOwn ? address : peerRoute.apply(address));
+              return isOwn && refusesOwnNode ? Optional.empty() : Optional.of(address);
             }));
   }
 
@@ -144,21 +141,39 @@ class KeyClientsTest {
   }
 
   @Test
-  void readsPassThroughTheOwnNodeWhoeverLeads() throws Exception {
+  void everyNodeServesAUserWhoKeepsItsPermissions() throws Exception {
     for (int index = 0; index < NODES.size(); index++) {
-      try (HttpFront front = open(index);
-          ServerSocketChannel peer = ServerSocketChannel.open()) {
-        peer.bind(new InetSocketAddress("127.0.0.1", 0)).configureBlocking(false);
-        peerRoute = _ -> "127.0.0.1:" + peer.socket().getLocalPort();
-        assertEquals("secret", ask(front, "GET /v1/kv/key").body());
+      try (HttpFront front = open(index)) {
         assertEquals("secret", ask(front, "GET /v1/kv/key?replica").body());
-        assertEquals(200, ask(front, "GET /v1/kv/key?stale").status());
+        RawAnswer stale = ask(front, "GET /v1/kv/key?stale");
+        while (stale.status() == 404) {
+          stale = ask(front, "GET /v1/kv/key?stale");
+        }
+        assertEquals("secret", stale.body());
+        assertEquals("secret", ask(front, "GET /v1/kv/key").body());
         assertEquals(200, ask(front, "GET /v1/kv?prefix=k").status());
-        assertNull(peer.accept());
-
-        peerRoute = address -> address;
         assertEquals(204, ask(front, "PUT /v1/kv/other").status());
       }
+    }
+  }
+
+  @Test
+  void answersOfOtherNodesCountOnlyOnceTheOwnNodeAnswers() throws Exception {
+    try (HttpFront front = open(0);
+        EventReader events =
+            new EventReader(
+                front.port(), "/v1/watch/held", Map.of("Authorization", "Bearer " + TOKEN))) {
+      refusesOwnNode = true;
+      client.put("held", "value");
+      assertEquals(503, ask(front, "GET /v1/kv/held").status());
+      assertEquals(Map.of("event", "no-leader", "data", "{}"), events.block());
+
+      refusesOwnNode = false;
+      Map<String, String> event = events.block();
+      while (!event.containsKey("id")) {
+        event = events.block();
+      }
+      assertEquals("value", HttpCall.JSON.readTree(event.get("data")).path("value").asString());
     }
   }
 }
