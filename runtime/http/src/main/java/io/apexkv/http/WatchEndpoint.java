@@ -204,8 +204,8 @@ final class WatchEndpoint {
           event = watch.next(KEEP_ALIVE);
         }
         if (event.isPresent() && System.nanoTime() - confirmedUntilNanos >= 0) {
-          confirmedUntilNanos = System.nanoTime() + CONFIRMED_NANOS;
           confirmPermissions(call, event.get().key(), answer);
+          confirmedUntilNanos = System.nanoTime() + CONFIRMED_NANOS;
         }
         call.connection().startWriteTimeout();
         call.rights().requireAgain();
