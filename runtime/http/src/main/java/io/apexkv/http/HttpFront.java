@@ -29,8 +29,11 @@ public final class HttpFront implements AutoCloseable {
   /** For a request, a watch and a health check. */
   private static final int LEAST_CONNECTIONS = 3;
 
-  /** The listener, a connection that waits for a place, selectors, and those of virtual threads. */
-  private static final int OWN_FILES = 16;
+  /**
+   * The listener, a connection that waits for a place, selectors, those of virtual threads, and the
+   * {@link KeyClients} of the own node.
+   */
+  private static final int OWN_FILES = 22;
 
   /** For keys, for descriptions, for keyspaces, and for the dashboard. */
   private static final int FILES_A_MEMBER = 4;

@@ -7,6 +7,8 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ErrorWord;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /**
  * The clients through which HTTP reaches the keys. They have the node's own permissions, so peers
@@ -40,11 +42,25 @@ final class KeyClients implements AutoCloseable {
     return direct.get();
   }
 
+  /** Sends a request to any node, without authorizing it again. */
+  CompletableFuture<Outcome> ask(ClientRequest request) {
+    return ask(direct(), request);
+  }
+
+  /** The client ends every request within its timeout. */
+  private static CompletableFuture<Outcome> ask(ApexClient client, ClientRequest request) {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    client.submit(request, outcome::complete);
+    return outcome;
+  }
+
   /** Sends a read of a key, and authorizes the request again when the answer has come. */
-  Outcome read(HttpCall call, byte[] key, ReadFrom from, ClientRequest request) throws HttpRefusal {
+  Outcome read(
+      HttpCall call, byte[] key, ReadFrom from, BiFunction<byte[], ReadFrom, ClientRequest> request)
+      throws HttpRefusal {
     boolean isStale = from == ReadFrom.STALE;
     ApexClient client = isStale && hasUsers() ? forStaleReads.get() : direct();
-    Outcome outcome = KeyEndpoint.ask(client, request).join();
+    Outcome outcome = ask(client, request.apply(key, from)).join();
     if (isStale || outcome instanceof Outcome.Failed) {
       call.rights().requireAgain();
     } else {
@@ -56,8 +72,7 @@ final class KeyClients implements AutoCloseable {
   /** Authorizes a request for a key again, with users that are known to be current. */
   void confirmPermissions(HttpCall call, byte[] key) throws HttpRefusal {
     if (hasUsers()) {
-      ClientRequest probe = ClientRequest.getLength(key, ReadFrom.LEADER);
-      requireAnswer(read(call, key, ReadFrom.LEADER, probe));
+      requireAnswer(read(call, key, ReadFrom.LEADER, ClientRequest::getLength));
     } else {
       call.rights().requireAgain();
     }
@@ -69,7 +84,7 @@ final class KeyClients implements AutoCloseable {
    */
   void confirm(HttpCall call, ClientRequest probe) throws HttpRefusal {
     if (hasUsers()) {
-      requireAnswer(KeyEndpoint.ask(forConfirmations.get(), probe).join());
+      requireAnswer(ask(forConfirmations.get(), probe).join());
     }
     call.rights().requireAgain();
   }

@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
@@ -17,7 +16,6 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
@@ -52,7 +50,7 @@ final class KeyEndpoint {
 
   KeyEndpoint(KeyClients clients, String ownAddress) {
     this.clients = clients;
-    quorumKeys = new QuorumKeys(clients::direct, ownAddress);
+    quorumKeys = new QuorumKeys(clients, ownAddress);
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
@@ -134,7 +132,7 @@ final class KeyEndpoint {
   }
 
   private Outcome.Item item(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
-    Outcome outcome = clients.read(call, key, from, ClientRequest.getItem(key, from));
+    Outcome outcome = clients.read(call, key, from, ClientRequest::getItem);
     if (!(outcome instanceof Outcome.Item item)) {
       throw HttpRefusal.of(outcome);
     }
@@ -310,11 +308,10 @@ final class KeyEndpoint {
   private Metadata metadata(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
     try (Quota.Claim read = reads.claim(call.connection())) {
       read.take();
-      Outcome outcome = clients.read(call, key, from, ClientRequest.getLength(key, from));
+      Outcome outcome = clients.read(call, key, from, ClientRequest::getLength);
       if (outcome instanceof Outcome.Failed(String message)
           && ErrorWord.of(message) == ErrorWord.UNSUPPORTED) {
-        outcome =
-            clients.read(call, key, from, ClientRequest.getItem(key, from)); // an older leader
+        outcome = clients.read(call, key, from, ClientRequest::getItem); // an older leader
       }
       return switch (outcome) {
         case TransactionResult result ->
@@ -327,17 +324,10 @@ final class KeyEndpoint {
   }
 
   private TransactionResult transact(Transaction transaction) throws HttpRefusal {
-    Outcome outcome = ask(clients.direct(), ClientRequest.transact(transaction)).join();
+    Outcome outcome = clients.ask(ClientRequest.transact(transaction)).join();
     if (!(outcome instanceof TransactionResult result)) {
       throw HttpRefusal.of(outcome);
     }
     return result;
-  }
-
-  /** The client ends every request within its timeout. */
-  static CompletableFuture<Outcome> ask(ApexClient client, ClientRequest request) {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    client.submit(request, outcome::complete);
-    return outcome;
   }
 }

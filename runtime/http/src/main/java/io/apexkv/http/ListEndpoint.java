@@ -31,7 +31,7 @@ final class ListEndpoint {
 
   ListEndpoint(KeyClients clients, String ownAddress) {
     this.clients = clients;
-    quorumKeys = new QuorumKeys(clients::direct, ownAddress);
+    quorumKeys = new QuorumKeys(clients, ownAddress);
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
@@ -50,8 +50,7 @@ final class ListEndpoint {
       claim.take();
       FirstKeys first = new FirstKeys(isBackwards, limit);
       if (isQuorum) {
-        first.add(quorumKeys.page(query.keyspace(), scan.limit(limit)));
-        call.rights().requireAgain();
+        first.add(quorumKeys.page(call, query.keyspace(), scan.limit(limit)));
       } else {
         read(call, scan.limit(limit), first);
       }
@@ -107,7 +106,7 @@ final class ListEndpoint {
   }
 
   private CompletableFuture<Outcome> ask(long group, Scan scan) {
-    return KeyEndpoint.ask(clients.direct(), ClientRequest.scan(group, scan));
+    return clients.ask(ClientRequest.scan(group, scan));
   }
 
   private static void write(JsonGenerator json, KeyValue item, boolean keysOnly, boolean isQuorum) {

@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
@@ -11,18 +10,17 @@ import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Supplier;
 
 /** What the endpoints for keys and lists do differently with {@code ?keyspace=}. */
 final class QuorumKeys {
 
   private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match");
 
-  private final Supplier<ApexClient> client;
+  private final KeyClients clients;
   private final String ownAddress;
 
-  QuorumKeys(Supplier<ApexClient> client, String ownAddress) {
-    this.client = client;
+  QuorumKeys(KeyClients clients, String ownAddress) {
+    this.clients = clients;
     this.ownAddress = ownAddress;
   }
 
@@ -57,8 +55,10 @@ final class QuorumKeys {
   }
 
   /** The first keys of a scan. */
-  Page page(String keyspace, Scan scan) throws HttpRefusal {
-    return (Page) answer(ClientRequest.scanIn(keyspace, scan));
+  Page page(HttpCall call, String keyspace, Scan scan) throws HttpRefusal {
+    Page page = (Page) answer(ClientRequest.scanIn(keyspace, scan));
+    call.rights().requireAgain();
+    return page;
   }
 
   /**
@@ -66,7 +66,7 @@ final class QuorumKeys {
    * one had just been cut off.
    */
   private Outcome answer(ClientRequest request) throws HttpRefusal {
-    return switch (KeyEndpoint.ask(client.get(), request.through(ownAddress)).join()) {
+    return switch (clients.ask(request.through(ownAddress)).join()) {
       case Stamped stamped -> stamped;
       case Page page -> page;
       case Outcome.Failed(String message) when ErrorWord.of(message) == ErrorWord.REFUSED ->
