@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.access.Secrets;
+import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
 import java.nio.file.Path;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +68,10 @@ class KeyClientsTest {
     client =
         ApexClient.builder(members.getFirst().address()).timeout(Duration.ofMinutes(1)).build();
     client.put("key", "secret");
+    try (KeyValueClient admin = KeyValueClient.await(SETTINGS.getFirst().port())) {
+      admin.change(
+          new MapChange.CreateKeyspace(new KeyspaceSettings("carts", 3, 1, 3, false, 60_000)));
+    }
   }
 
   @AfterAll
@@ -129,6 +137,22 @@ class KeyClientsTest {
   }
 
   @Test
+  void aRevocationEndsTheReadsOfAQuorumKeyspace() throws Exception {
+    for (String request : List.of("GET /v1/kv/key?keyspace=carts", "GET /v1/kv?keyspace=carts")) {
+      learned = BEFORE;
+      try (HttpFront front = open(0)) {
+        while (!Set.of(200, 404).contains(ask(front, request).status())) {
+          Thread.sleep(50); // the keyspace is new
+        }
+      }
+      learned = AFTER;
+      try (HttpFront front = open(0)) {
+        assertEquals(403, ask(front, request).status(), request);
+      }
+    }
+  }
+
+  @Test
   void aWatchConfirmsTheUsersBeforeItsEvent() throws Exception {
     try (HttpFront front = open(0);
         EventReader events =
@@ -166,6 +190,7 @@ class KeyClientsTest {
       refusesOwnNode = true;
       client.put("held", "value");
       assertEquals(503, ask(front, "GET /v1/kv/held").status());
+      assertEquals(503, ask(front, "GET /v1/kv/held?stale").status());
       assertEquals(Map.of("event", "no-leader", "data", "{}"), events.block());
 
       refusesOwnNode = false;
