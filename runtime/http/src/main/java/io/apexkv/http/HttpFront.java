@@ -31,9 +31,9 @@ public final class HttpFront implements AutoCloseable {
 
   /**
    * The listener, a connection that waits for a place, selectors, those of virtual threads, and the
-   * {@link KeyClients} of the own node.
+   * connections of {@link KeyClients} to the own node.
    */
-  private static final int OWN_FILES = 22;
+  private static final int OWN_FILES = 19 + LeaderProbes.MAX_CONNECTIONS;
 
   /** For keys, for descriptions, for keyspaces, and for the dashboard. */
   private static final int FILES_A_MEMBER = 4;

@@ -1,12 +1,19 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterClient;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.client.AddressTranslator;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ErrorWord;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -19,17 +26,24 @@ final class KeyClients implements AutoCloseable {
 
   private final ServedNode node;
   private final OnFirstUse<ApexClient> direct;
+  private final LeaderProbes probes;
 
-  // These connect only to this node. Forwarded requests are answered in order, so each has its own.
-  private final OnFirstUse<ApexClient> forConfirmations;
-  private final OnFirstUse<ApexClient> forStaleReads;
+  /** Connects only to this node, so that its stale reads need no probe. */
+  private final OnFirstUse<ApexClient> local;
+
+  private final BrieflyKept<Outcome> description;
 
   KeyClients(ServedNode node) {
     this.node = node;
-    AddressTranslator local = at -> node.routes().translate(at).filter(node.localAddress()::equals);
     direct = connect(node.routes());
-    forConfirmations = connect(local);
-    forStaleReads = connect(local);
+    local = connect(at -> node.routes().translate(at).filter(node.localAddress()::equals));
+    description =
+        new BrieflyKept<>(
+            () -> ask(local.get(), ClientRequest.describe(node.localAddress())).join());
+    NodeDialer dialer = node.dialer().through(node.routes());
+    probes =
+        new LeaderProbes(
+            new AdminClient(dialer, node.localAddress(), ClusterClient.RESPONSE_TIMEOUT));
   }
 
   private OnFirstUse<ApexClient> connect(AddressTranslator routes) {
@@ -58,43 +72,64 @@ final class KeyClients implements AutoCloseable {
   Outcome read(
       HttpCall call, byte[] key, ReadFrom from, BiFunction<byte[], ReadFrom, ClientRequest> request)
       throws HttpRefusal {
-    boolean isStale = from == ReadFrom.STALE;
-    ApexClient client = isStale && hasUsers() ? forStaleReads.get() : direct();
-    Outcome outcome = ask(client, request.apply(key, from)).join();
-    if (isStale || outcome instanceof Outcome.Failed) {
-      call.rights().requireAgain();
+    ReadFrom source = from;
+    if (from == ReadFrom.STALE && hasUsers()) {
+      if (votesIn(groupOf(key))) {
+        Outcome outcome = ask(local.get(), request.apply(key, from)).join();
+        call.rights().requireAgain();
+        return outcome;
+      }
+      source = ReadFrom.LEADER; // which the probe needs anyway
+    }
+    Outcome outcome = ask(request.apply(key, source)).join();
+    if (hasUsers() && !(outcome instanceof Outcome.Failed)) {
+      confirm(call, groupOf(key));
     } else {
-      confirm(call, ClientRequest.getLength(key, ReadFrom.LEADER));
+      call.rights().requireAgain();
     }
     return outcome;
   }
 
   /** Authorizes a request for a key again, with users that are known to be current. */
   void confirmPermissions(HttpCall call, byte[] key) throws HttpRefusal {
-    if (hasUsers()) {
-      requireAnswer(read(call, key, ReadFrom.LEADER, ClientRequest::getLength));
-    } else {
+    if (!hasUsers()) {
       call.rights().requireAgain();
+    } else if (read(call, key, ReadFrom.LEADER, ClientRequest::getLength)
+            instanceof Outcome.Failed failed
+        && ErrorWord.of(failed.message()) != ErrorWord.UNSUPPORTED) { // else too old to fence
+      throw HttpRefusal.of(failed);
     }
   }
 
   /**
-   * Sends a small linearizable read through this node, and then authorizes the request again. Its
-   * group must just have answered, because a read that waits for a leader delays all later ones.
+   * Probes a group's leader, and then authorizes the request again. The group must just have
+   * answered, because a probe that waits for a leader holds one of few connections.
    */
-  void confirm(HttpCall call, ClientRequest probe) throws HttpRefusal {
-    if (hasUsers()) {
-      requireAnswer(ask(forConfirmations.get(), probe).join());
-    }
+  void confirm(HttpCall call, long group) throws HttpRefusal {
+    Optional<String> error = hasUsers() ? probes.probe(own().placement(), group) : Optional.empty();
     call.rights().requireAgain();
+    if (error.isPresent()) {
+      throw HttpRefusal.of(new Outcome.Failed(error.get()));
+    }
   }
 
-  /** A leader that does not support the probe is too old to fence anyone. */
-  private static void requireAnswer(Outcome outcome) throws HttpRefusal {
-    if (outcome instanceof Outcome.Failed(String message)
-        && ErrorWord.of(message) != ErrorWord.UNSUPPORTED) {
+  private long groupOf(byte[] key) throws HttpRefusal {
+    return own().placement().groupOf(ByteBuffer.wrap(key), 0, key.length);
+  }
+
+  /** Only a voter serves stale reads. Other nodes forward them, and answer those in order. */
+  private boolean votesIn(long group) throws HttpRefusal {
+    return own().groups().stream()
+        .filter(status -> status.group() == group)
+        .anyMatch(status -> status.role() != Role.NO_REPLICA && status.role() != Role.LEARNER);
+  }
+
+  private ClusterDescription own() throws HttpRefusal {
+    Outcome outcome = description.get();
+    if (!(outcome instanceof Outcome.Described(ClusterDescription described))) {
       throw HttpRefusal.of(outcome);
     }
+    return described;
   }
 
   private boolean hasUsers() {
@@ -105,7 +140,7 @@ final class KeyClients implements AutoCloseable {
   @Override
   public void close() {
     direct.ifMade(ApexClient::close);
-    forConfirmations.ifMade(ApexClient::close);
-    forStaleReads.ifMade(ApexClient::close);
+    local.ifMade(ApexClient::close);
+    probes.close();
   }
 }

@@ -93,7 +93,7 @@ final class ListEndpoint {
       }
     }
     if (!groups.isEmpty()) {
-      clients.confirm(call, ClientRequest.scan(groups.getLast(), scan.keysOnly().limit(1)));
+      clients.confirm(call, groups.getLast());
     }
   }
 
