@@ -153,14 +153,10 @@ public final class BackupCommand extends ClusterCommand {
     try (BackupSources sources = new BackupSources(nodes.addresses(), timeout);
         BackupWriter writer = new BackupWriter(file);
         ProgressLine progress = new ProgressLine(screen)) {
-      ClusterMap map =
-          withoutKeyspaces
-              ? ClusterMap.UNKNOWN
-              : sources.retry("reach a leader of group 0", sources::map);
+      ClusterMap known = sources.retry("reach the cluster", sources::map);
+      ClusterMap map = withoutKeyspaces ? ClusterMap.UNKNOWN : known;
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, map, timeout, progress);
       ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());
-      ClusterMap known =
-          withoutKeyspaces ? sources.retry("reach the cluster", sources::localMap) : map;
       if (maxPauseMillis == 0 && known.policy().crossPartitionTransactions()) {
         throw new UserMistake(
             "--max-pause 0 would tear this cluster's cross-partition transactions.",

@@ -9,14 +9,13 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.wire.ClientAnswer;
-import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.kernel.wire.GroupReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The nodes of one cluster. One of them is asked until it fails, and then the next one. */
 final class BackupSources implements AutoCloseable {
@@ -108,35 +107,25 @@ final class BackupSources implements AutoCloseable {
     return description;
   }
 
-  /** A map with every change that was acknowledged before this call. */
+  /** The newest map of the nodes that answer, because the present node may be partitioned. */
   ClusterMap map() throws SourceFailed {
     describe();
-    AnswerFrame index = call(node -> node.ask(ClientCommand.READ_INDEX, ClusterMap.GROUP));
-    if (index.code() == ClientAnswer.INDEX) {
-      awaitMap(index.payload().getLong(0));
-    } else if (ErrorWord.of(index.message()) != ErrorWord.WRONG_GROUP) { // else never changed
-      throw new SourceFailed(index.message());
-    }
-    return localMap();
-  }
-
-  /** The map of the present node, which may lag. */
-  ClusterMap localMap() throws SourceFailed {
-    return call(NodeConnection::map).map();
-  }
-
-  private void awaitMap(long index) throws SourceFailed {
-    Deadline deadline = Deadline.after(ClusterClient.RESPONSE_TIMEOUT);
-    do {
-      ByteBuffer answer = ask(ClientCommand.GET_GROUP, ClientAnswer.GROUP, ClusterMap.GROUP);
-      GroupReport group = answer == null ? null : GroupReport.decode(answer, 0, answer.limit());
-      if (group != null
-          && group.commitIndex() >= index
-          && (group.troubles() & (GroupReport.STALLED | GroupReport.LOADING)) == 0) {
-        return;
+    MapReport newest = call(NodeConnection::map);
+    for (Optional<MapReport> other : AdminClient.fanOut(cluster.addresses(), this::mapAt)) {
+      if (other.isPresent() && other.get().version() > newest.version()) {
+        newest = other.get();
       }
-    } while (deadline.pause(ClusterClient.RETRY_PAUSE));
-    throw new SourceFailed("it lacks the newest map of the cluster");
+    }
+    return newest.map();
+  }
+
+  private Optional<MapReport> mapAt(String address) {
+    try {
+      return Optional.of(
+          cluster.callAt(address, ClusterClient.RESPONSE_TIMEOUT, NodeConnection::map));
+    } catch (IOException unreachable) {
+      return Optional.empty();
+    }
   }
 
   /** Asks the present node; returns the payload of the expected answer, or null for NOT_FOUND. */
