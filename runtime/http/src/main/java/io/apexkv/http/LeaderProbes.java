@@ -2,7 +2,6 @@ package io.apexkv.http;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
-import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Small linearizable reads that the own node forwards to a group's leader. A node answers those in
@@ -28,8 +28,8 @@ final class LeaderProbes implements AutoCloseable {
 
   static final int MAX_CONNECTIONS = 8;
 
-  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+  private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
   private final AdminClient own;
   private final Map<Long, GroupProbes> groups = new ConcurrentHashMap<>();
@@ -78,9 +78,10 @@ final class LeaderProbes implements AutoCloseable {
         synchronized (this) {
           hasLastStarted = true;
         }
-        Deadline deadline = Deadline.after(RETRY_TIMEOUT);
+        long beganNanos = System.nanoTime();
         String error = get(key);
-        while (error != null && !isClosed && deadline.pause(RETRY_PAUSE)) {
+        while (error != null && !isClosed && System.nanoTime() - beganNanos < RETRY_NANOS) {
+          LockSupport.parkNanos(PAUSE_NANOS);
           error = get(key);
         }
         return Optional.ofNullable(error);
