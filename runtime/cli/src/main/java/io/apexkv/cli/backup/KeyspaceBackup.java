@@ -5,7 +5,6 @@ import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.KeyValue;
-import io.apexkv.client.core.Scan;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.map.ClusterMap;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -88,9 +86,10 @@ final class KeyspaceBackup {
     long estimatedKeys = HintedHandoffBarrier.stateOf(nodes.view(), keyspace).keys();
     long keys = 0;
     try {
-      Iterator<KeyValue> items = client.keyspace(name).scan(Scan.all()).iterator();
-      while (items.hasNext()) {
-        KeyValue item = items.next();
+      ResumingScan items =
+          new ResumingScan(
+              scan -> client.keyspace(name).scan(scan).iterator(), map.servers().size());
+      for (KeyValue item = items.next(); item != null; item = items.next()) {
         writer.add(item.key(), item.value(), item.stamp().time(), item.stamp().origin());
         if (++keys % KEYS_BETWEEN_REPORTS == 0) {
           String text = "keyspace " + name + ", " + Amounts.count(keys, "key");
