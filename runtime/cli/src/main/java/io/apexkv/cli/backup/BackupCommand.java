@@ -153,7 +153,7 @@ public final class BackupCommand extends ClusterCommand {
     try (BackupSources sources = new BackupSources(nodes.addresses(), timeout);
         BackupWriter writer = new BackupWriter(file);
         ProgressLine progress = new ProgressLine(screen)) {
-      ClusterMap known = sources.retry("reach the cluster", sources::map);
+      ClusterMap known = sources.retry("reach a leader of group 1", sources::map);
       ClusterMap map = withoutKeyspaces ? ClusterMap.UNKNOWN : known;
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, map, timeout, progress);
       ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());

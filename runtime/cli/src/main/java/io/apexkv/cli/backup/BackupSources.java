@@ -11,6 +11,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -107,9 +108,13 @@ final class BackupSources implements AutoCloseable {
     return description;
   }
 
-  /** The newest map of the nodes that answer, because the present node may be partitioned. */
+  /**
+   * The newest map of the nodes that answer. Group 0 has no linearizable reads. Reaching the leader
+   * of group 1 shows that the present node is neither starting nor isolated.
+   */
   ClusterMap map() throws SourceFailed {
     describe();
+    ask(ClientCommand.READ_INDEX, ClientAnswer.INDEX, 1);
     MapReport newest = call(NodeConnection::map);
     for (Optional<MapReport> other : AdminClient.fanOut(cluster.addresses(), this::mapAt)) {
       if (other.isPresent() && other.get().version() > newest.version()) {

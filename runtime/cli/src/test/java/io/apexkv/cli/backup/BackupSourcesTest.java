@@ -1,6 +1,7 @@
 package io.apexkv.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apexkv.admin.MapClient;
 import io.apexkv.kernel.Member;
@@ -23,6 +24,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class BackupSourcesTest {
   private static final Duration LONG = Duration.ofMinutes(1);
+
+  @Test
+  void aNodeWithoutAQuorumIsNoSourceOfTheMap(@TempDir Path directory) throws Exception {
+    NodeSettings isolated = RunningNode.formatted(directory, 1, RunningNode.members(3), 1);
+    try (RunningNode _ = RunningNode.start(isolated);
+        BackupSources sources = new BackupSources(List.of(isolated.localAddress()), LONG)) {
+      sources.retry("reach the node", sources::describe);
+      assertThrows(BackupSources.SourceFailed.class, sources::map);
+    }
+  }
 
   /** A lone node and its copy stand for the sides of a partition. */
   @Test
