@@ -106,8 +106,11 @@ class ClientSettingsTest {
     tools.issue("ofPinned", "pinned", BOTH);
     tools.issueWith("-days 2", "foreign", "ca", "foreign", CA);
     tools.issue("ofForeign", "foreign", BOTH);
-    tools.issue("oldCa", "oldCa");
+    tools.issueWith("-days 1", "oldCa", "oldCa", "oldCa"); // expires before its leaf
     tools.issue("ofVersion1Ca", "oldCa", BOTH);
+    tools.issueWith("-days 1", "forgedOldCa", "oldCa", "forgedOldCa");
+    tools.issue("ofForgedOldCa", "forgedOldCa", BOTH);
+    tools.append("ofForgedOldCa.crt", "forgedOldCa");
     tools.issueWith("-days 0", "expiredCa", "expiredCa", "expiredCa", CA);
     tools.issue("ofExpiredCa", "expiredCa", BOTH);
     tools.issueWith("-days 0", "renewed", "renewed", "renewed", CA);
@@ -134,7 +137,7 @@ class ClientSettingsTest {
             + " ofRenewedCa inside";
     String refused =
         "serverOnly unknownExtension expired unchained ofLeaf ofServerCa ofPinned ofForeign"
-            + " ofExpiredCa outside tooDeep";
+            + " ofForgedOldCa ofExpiredCa outside tooDeep";
     Map<String, Boolean> expected = new TreeMap<>();
     Map<String, Boolean> actual = new TreeMap<>();
     for (String name : (accepted + " " + refused).split(" ", -1)) {

@@ -89,7 +89,7 @@ final class CertificateChains {
       throws GeneralSecurityException {
     X509CertSelector leaf = new X509CertSelector();
     leaf.setCertificate(presented.getFirst());
-    var parameters = new PKIXBuilderParameters(Set.of(new TrustAnchor(ca, null)), leaf);
+    var parameters = new PKIXBuilderParameters(Set.of(anchorOf(ca)), leaf);
     parameters.setRevocationEnabled(false);
     parameters.addCertStore(
         CertStore.getInstance("Collection", new CollectionCertStoreParameters(presented)));
@@ -107,6 +107,13 @@ final class CertificateChains {
     checkNameConstraints(ca, path.getFirst());
     path.add(ca);
     return path;
+  }
+
+  /** Given a version 1 certificate, the JDK would refuse all that it issued with a later expiry. */
+  private static TrustAnchor anchorOf(X509Certificate ca) {
+    return ca.getVersion() >= 3
+        ? new TrustAnchor(ca, null)
+        : new TrustAnchor(ca.getSubjectX500Principal(), ca.getPublicKey(), null);
   }
 
   /** The JDK applies only the constraints of intermediate CAs. */
