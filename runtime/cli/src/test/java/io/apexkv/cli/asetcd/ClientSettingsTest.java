@@ -106,8 +106,10 @@ class ClientSettingsTest {
     tools.issue("ofPinned", "pinned", BOTH);
     tools.issueWith("-days 2", "foreign", "ca", "foreign", CA);
     tools.issue("ofForeign", "foreign", BOTH);
-    tools.issueWith("-days 1", "oldCa", "oldCa", "oldCa"); // expires before its leaf
+    tools.issue("oldCa", "oldCa");
     tools.issue("ofVersion1Ca", "oldCa", BOTH);
+    Thread.sleep(1000); // the renewed CA starts after its leaf, and expires before it
+    tools.issueWith("-days 1", "oldCa", "oldCa", "oldCa");
     tools.issueWith("-days 1", "forgedOldCa", "oldCa", "forgedOldCa");
     tools.issue("ofForgedOldCa", "forgedOldCa", BOTH);
     tools.append("ofForgedOldCa.crt", "forgedOldCa");

@@ -109,7 +109,7 @@ final class CertificateChains {
     return path;
   }
 
-  /** Given a version 1 certificate, the JDK would refuse all that it issued with a later expiry. */
+  /** The JDK takes a version 1 certificate only if its dates cover those of the one it issued. */
   private static TrustAnchor anchorOf(X509Certificate ca) {
     return ca.getVersion() >= 3
         ? new TrustAnchor(ca, null)
