@@ -1,5 +1,6 @@
 package io.apexkv.cli.backup;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -46,7 +47,7 @@ class ResumingScanTest {
       ResumingScan items = new ResumingScan(scan -> refusedAfterOneKey(client, scan), 1);
       List<String> keys = new ArrayList<>();
       for (String _ : KEYS) {
-        keys.add(items.next().keyText());
+        keys.add(requireNonNull(items.next()).keyText());
       }
       assertEquals(KEYS, keys);
       assertThrows(FailedException.class, items::next, "refused twice without progress");
