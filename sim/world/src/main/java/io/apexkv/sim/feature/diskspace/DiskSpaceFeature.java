@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -18,6 +19,7 @@ import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.WorldObserver;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,6 +42,9 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
           .drawing(SwarmOption.SMALL_DISKS, SmallDisks::draw);
 
   private final RunContext context;
+
+  /** The anti-entropy requests of nodes with a full disk. */
+  private long pullRequests;
 
   private DiskSpaceFeature(RunContext context) {
     this.context = context;
@@ -68,6 +73,13 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
     if (node.disk().repeatedCreations(FileId.Kind.BALLAST) > MAX_RECREATIONS
         && context.isOn(NAME)) {
       throw new Violation(NAME, "node " + node.id() + " keeps creating and deleting its ballast");
+    }
+  }
+
+  @Override
+  public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
+    for (int at = offset; node.saysDiskIsFull() && at < offset + length; at += frames.getInt(at)) {
+      pullRequests += PeerFrame.kind(frames, at) == PeerFrame.COMPARE ? 1 : 0;
     }
   }
 
@@ -135,7 +147,9 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
     await(filler, "a key of a full disk can't be deleted");
     filler.storeOne();
     await(filler, "the keys that filled the disk are deleted, but no value is taken");
-    context.await(FREE_NANOS, STEP_NANOS, this::fullNode);
+    // Quorum tombstones go only after several pulls. With tiny messages, each pull takes a round
+    // trip for each key. Endless pulls hit the event bound.
+    context.await(FREE_NANOS, STEP_NANOS, this::fullNode, () -> -pullRequests);
     foreign.delete();
   }
 

@@ -46,6 +46,11 @@ class KeyspaceRunTest {
   }
 
   @Test
+  void aFullDiskIsFreedByPullsThatListOneKeyAtATime() {
+    SavedPlans.assertPasses("pulls-of-one-key-free-a-disk");
+  }
+
+  @Test
   void theKeyspacesOfASeedAreValidAndItsScenarioKeepsThem() {
     for (long seed = 1; seed <= 30; seed++) {
       Plan plan = Features.plan(seed, false, false, true);
