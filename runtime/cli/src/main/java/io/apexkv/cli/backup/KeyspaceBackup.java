@@ -1,6 +1,7 @@
 package io.apexkv.cli.backup;
 
 import io.apexkv.admin.NodeConnector;
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
@@ -102,9 +103,23 @@ final class KeyspaceBackup {
               .formatted(name, Amounts.count(keys, "key"), failed.getMessage()));
       return MissingWrites.KEYS;
     }
+    if (wasRecreated(keyspace)) {
+      problems.add(
+          "Keyspace %s was dropped and created again, so the file may mix the keys of both."
+              .formatted(name));
+      return MissingWrites.KEYS;
+    }
     if (doubt != null) {
       problems.add("Keyspace " + name + " may lack sloppy writes: " + doubt + ".");
     }
     return doubt == null ? MissingWrites.NOTHING : MissingWrites.SLOPPY_WRITES;
+  }
+
+  /** A scan addresses a keyspace by name, so it would continue in the new one. */
+  private boolean wasRecreated(Keyspace keyspace) throws IOException {
+    ClusterView view = nodes.view();
+    return view != null
+        && view.keyspaces().stream()
+            .anyMatch(now -> now.name().equals(keyspace.name()) && now.id() > keyspace.id());
   }
 }
