@@ -43,7 +43,7 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
 
   private final RunContext context;
 
-  /** The anti-entropy requests of nodes with a full disk. */
+  /** The anti-entropy requests of the nodes that {@link #mustBeFreed}. */
   private long pullRequests;
 
   private DiskSpaceFeature(RunContext context) {
@@ -78,7 +78,10 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
 
   @Override
   public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
-    for (int at = offset; node.saysDiskIsFull() && at < offset + length; at += frames.getInt(at)) {
+    if (!mustBeFreed(node.id())) {
+      return;
+    }
+    for (int at = offset; at < offset + length; at += frames.getInt(at)) {
       pullRequests += PeerFrame.kind(frames, at) == PeerFrame.COMPARE ? 1 : 0;
     }
   }
@@ -147,9 +150,10 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
     await(filler, "a key of a full disk can't be deleted");
     filler.storeOne();
     await(filler, "the keys that filled the disk are deleted, but no value is taken");
-    // Quorum tombstones go only after several pulls. With tiny messages, each pull takes a round
-    // trip for each key. Endless pulls hit the event bound.
-    context.await(FREE_NANOS, STEP_NANOS, this::fullNode, () -> -pullRequests);
+    // Quorum tombstones are garbage-collected after several pulls. With tiny messages, each pull
+    // takes a round trip for each key. Endless pulls hit the timeout or the event bound.
+    context.await(
+        FREE_NANOS, STEP_NANOS, this::fullNode, () -> keyspace == null ? 0 : -pullRequests);
     foreign.delete();
   }
 
@@ -158,13 +162,17 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
    */
   private @Nullable Violation fullNode() {
     return IntStream.rangeClosed(1, context.world().size())
-        .filter(id -> context.world().node(id).saysDiskIsFull())
-        .filter(id -> (context.plan().core() & 1 << (id - 1)) != 0)
-        .filter(id -> !context.world().newestMap().isGone(id))
+        .filter(this::mustBeFreed)
         .mapToObj(
             id -> new Violation(NAME, "node " + id + " stays full, though the keys are deleted"))
         .findFirst()
         .orElse(null);
+  }
+
+  private boolean mustBeFreed(int id) {
+    return context.world().node(id).saysDiskIsFull()
+        && (context.plan().core() & 1 << (id - 1)) != 0
+        && !context.world().newestMap().isGone(id);
   }
 
   private void await(DiskFillClient filler, String what) {
