@@ -6,6 +6,7 @@ import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.KeyValue;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.map.ClusterMap;
@@ -103,10 +104,12 @@ final class KeyspaceBackup {
               .formatted(name, Amounts.count(keys, "key"), failed.getMessage()));
       return MissingWrites.KEYS;
     }
-    if (wasRecreated(keyspace)) {
+    if (!stillExists(keyspace)) {
       problems.add(
-          "Keyspace %s was dropped and created again, so the file may mix the keys of both."
-              .formatted(name));
+          "Keyspace "
+              + name
+              + " was dropped, or no node answered after its scan. If it was created again, the"
+              + " file may also have keys of the new keyspace.");
       return MissingWrites.KEYS;
     }
     if (doubt != null) {
@@ -115,11 +118,19 @@ final class KeyspaceBackup {
     return doubt == null ? MissingWrites.NOTHING : MissingWrites.SLOPPY_WRITES;
   }
 
-  /** A scan addresses a keyspace by name, so it would continue in the new one. */
-  private boolean wasRecreated(Keyspace keyspace) throws IOException {
-    ClusterView view = nodes.view();
-    return view != null
-        && view.keyspaces().stream()
-            .anyMatch(now -> now.name().equals(keyspace.name()) && now.id() > keyspace.id());
+  /**
+   * Whether a node confirms that the keyspace is not dropped. A scan addresses it by name, and so
+   * would continue in a new keyspace of that name.
+   */
+  private boolean stillExists(Keyspace keyspace) throws IOException {
+    Deadline deadline = Deadline.after(timeout);
+    do {
+      ClusterView view = nodes.view();
+      ClusterMap newest = view == null ? null : view.map();
+      if (newest != null && newest.keyspaces().highest() >= keyspace.id()) {
+        return !newest.keyspaces().isDropped(keyspace.id());
+      }
+    } while (deadline.pause(Reachable.RETRY_TIME));
+    return false;
   }
 }

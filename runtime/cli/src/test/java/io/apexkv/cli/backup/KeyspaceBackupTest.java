@@ -52,8 +52,8 @@ class KeyspaceBackupTest {
       admin.change(CREATE);
       assertEquals(
           List.of(
-              "Keyspace carts was dropped and created again, so the file may mix the keys of"
-                  + " both."),
+              "Keyspace carts was dropped, or no node answered after its scan. If it was created"
+                  + " again, the file may also have keys of the new keyspace."),
           problems(sources, addresses, before));
     }
   }
