@@ -21,9 +21,9 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 
-    <clojure.version>1.12.0</clojure.version>
-    <clojure.tools.cli.version>1.1.230</clojure.tools.cli.version>
-    <clojure.tools.logging.version>1.3.0</clojure.tools.logging.version>
+    <clojure.version>1.12.8</clojure.version>
+    <clojure.tools.cli.version>1.4.256</clojure.tools.cli.version>
+    <clojure.tools.logging.version>1.3.1</clojure.tools.logging.version>
   </properties>
 
   <dependencies>

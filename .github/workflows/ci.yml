@@ -22,10 +22,10 @@ jobs:
       # CI builds the released commits, so it needs the whole history.
       - uses: actions/checkout@v4
         with: {fetch-depth: 0}
-      # The Java client is also tested on 17. The last version is the default.
       - uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: "17\n25", cache: maven}
-      # For Kubernetes and the linters. The runner has Python, Node.js, Go, Rust and Chromium.
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: ./.github/languages
+      # For Kubernetes and the linters. The runner has Chromium.
       - uses: mamba-org/setup-micromamba@v2
       # As root, the scripts install their tools, and tests can mount small file systems.
       - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/${{ matrix.script }}

@@ -47,6 +47,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: ./.github/languages
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/long soak
 

@@ -18,19 +18,19 @@
   <description>Libraries of other people behind ApexKV's client protocol, for ./apex bench compare</description>
 
   <properties>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
-      <version>1.3.15</version>
+      <version>1.4.1</version>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>9.8.4</version>
+      <version>11.14.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>

@@ -16,9 +16,6 @@
   <description>A pipelined client whose session and retry core is pure, so that the simulator drives it too</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-
     <!-- When the library is compiled and packed. `./mvnw verify` does neither. -->
     <library.compile>none</library.compile>
     <library.pack>none</library.pack>
@@ -31,8 +28,8 @@
     </dependency>
   </dependencies>
 
-  <!-- The library is the client as applications get it: one jar for Java 17, without dependencies. It holds two whole
-       packages of the kernel, base and wire. ./apex and the tests use the plain jar in target. -->
+  <!-- The library is the client as applications get it: one jar without dependencies. It holds two whole packages
+       of the kernel, base and wire. ./apex and the tests use the plain jar in target. -->
   <build>
     <plugins>
       <plugin>

@@ -16,23 +16,9 @@
   <description>./apex: nodes, local clusters, a client, and an operator's commands</description>
 
   <properties>
-    <netty.version>4.2.17.Final</netty.version>
     <!-- As ./apex runs its short commands. -->
     <test-java.more>-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow</test-java.more>
   </properties>
-
-  <!-- The tests' Vert.x must not replace the Netty that gRPC brings. -->
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>

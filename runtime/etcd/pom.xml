@@ -86,7 +86,6 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
-      <version>3.25.9</version>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

@@ -15,10 +15,6 @@
   <name>ApexKV for Spring Boot</name>
   <description>Auto-configures an ApexKV client or an embedded node. Built only with -Dspring.</description>
 
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-  </properties>
 
   <dependencyManagement>
     <dependencies>

@@ -22,11 +22,4 @@ public final class Mix {
     z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
     return z ^ (z >>> 31);
   }
-
-  /**
-   * The high half of the 128-bit product of two unsigned words. Java 17 has only the signed one.
-   */
-  static long unsignedMultiplyHigh(long a, long b) {
-    return Math.multiplyHigh(a, b) + (a >> 63 & b) + (b >> 63 & a);
-  }
 }

@@ -42,7 +42,7 @@ public final class Streams {
    */
   public static long below(long draw, long bound) {
     Check.that(bound > 0, "a bound is positive", bound);
-    return Mix.unsignedMultiplyHigh(draw, bound);
+    return Math.unsignedMultiplyHigh(draw, bound);
   }
 
   /**

@@ -73,13 +73,13 @@ final class WyHash {
     a ^= SECRET_1;
     b ^= state;
     long low = a * b;
-    long high = Mix.unsignedMultiplyHigh(a, b);
+    long high = Math.unsignedMultiplyHigh(a, b);
     return fold(low ^ SECRET_0 ^ length, high ^ SECRET_1);
   }
 
   /** The two halves of the 128-bit product, folded into one word. */
   private static long fold(long a, long b) {
-    return (a * b) ^ Mix.unsignedMultiplyHigh(a, b);
+    return (a * b) ^ Math.unsignedMultiplyHigh(a, b);
   }
 
   private static long long8(ByteBuffer buffer, int offset) {

@@ -22,6 +22,6 @@
  *       for those who need a position.
  * </ul>
  *
- * <p>The Java client's library holds this package, so it uses only Java 17.
+ * <p>The Java client's library holds this package.
  */
 package io.apexkv.kernel.base;

@@ -32,7 +32,7 @@
  * <p>A codec reads and writes fields at absolute offsets of a big-endian buffer and knows nothing
  * else. {@code valid} is asked once, where bytes come in; accessors trust it.
  *
- * <p>The Java client's library holds this package and {@code base}, both whole. So they use only
- * Java 17, and no other package of the kernel.
+ * <p>The Java client's library holds this package and {@code base}, both whole. So they use no
+ * other package of the kernel.
  */
 package io.apexkv.kernel.wire;
