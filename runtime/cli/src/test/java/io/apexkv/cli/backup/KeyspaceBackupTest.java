@@ -48,7 +48,7 @@ class KeyspaceBackupTest {
       ClusterMap before = sources.retry("read the map", sources::map);
       assertEquals(List.of(), problems(sources, addresses, before));
 
-      admin.change(new MapChange.DropKeyspace(before.keyspaces().named("carts").id()));
+      admin.change(new MapChange.DropKeyspace(before.keyspaces().rows().getFirst().id()));
       admin.change(CREATE);
       assertEquals(
           List.of(
