@@ -90,7 +90,8 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <error-prone.version>2.54.0</error-prone.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
-    <google-java-format.version>2.0.0</google-java-format.version>
+    <!-- Version 2 has another layout of lambdas, and would reformat hundreds of files. -->
+    <google-java-format.version>1.37.0</google-java-format.version>
     <grpc.version>1.86.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <httpcore.version>5.5.1</httpcore.version>
