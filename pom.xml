@@ -57,7 +57,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Warnings of Error Prone that are taste, not errors, in this code: it is data-oriented on purpose. -->
-    <error-prone.off>-Xep:ArrayRecordComponent:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:DoNotCallSuggester:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:InlineFormatString:OFF -Xep:LabelledBreakTarget:OFF -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:SystemConsoleNull:OFF -Xep:UnnecessaryLambda:OFF -Xep:UnnecessaryParentheses:OFF</error-prone.off>
+    <error-prone.off>-Xep:ArrayRecordComponent:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:DoNotCallSuggester:OFF -Xep:EnumOrdinal:OFF -Xep:IfChainToSwitch:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:InlineFormatString:OFF -Xep:LabelledBreakTarget:OFF -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:SystemConsoleNull:OFF -Xep:UnnecessaryLambda:OFF -Xep:UnnecessaryParentheses:OFF</error-prone.off>
 
     <javac.warnings>-Werror</javac.warnings>
 

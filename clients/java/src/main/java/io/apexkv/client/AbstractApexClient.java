@@ -415,7 +415,7 @@ public abstract class AbstractApexClient implements ApexClient {
     MergedScan merged = new MergedScan(scan, scan.groups(placement), this::askForPage);
     FailedException failed = null;
     try {
-      boolean unused = merged.hasNext();
+      boolean _ = merged.hasNext();
     } catch (FailedException refused) {
       failed = refused;
     }

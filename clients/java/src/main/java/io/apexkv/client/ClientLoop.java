@@ -115,7 +115,7 @@ final class ClientLoop implements SocketTransport.Events {
 
   void start() {
     // Error paths need these classes, and an initializer that runs out of heap fails permanently.
-    Object[] unused = {ErrorCause.CLOSED, ErrorWord.BUSY, Level.WARNING};
+    Object[] _ = {ErrorCause.CLOSED, ErrorWord.BUSY, Level.WARNING};
     thread.start();
     watchdog.start();
   }

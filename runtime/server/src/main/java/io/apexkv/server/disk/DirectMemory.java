@@ -147,6 +147,7 @@ public final class DirectMemory implements Memory {
    * chunks on demand, does not count against {@code -XX:MaxDirectMemorySize}, and must be
    * {@linkplain #release released}.
    */
+  @SuppressWarnings("MustBeClosedChecker") // release() closes it
   public void useArena() {
     arena = Arena.ofShared();
   }

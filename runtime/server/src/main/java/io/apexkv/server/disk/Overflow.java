@@ -65,6 +65,7 @@ final class Overflow {
   }
 
   /** Zero-fills the file first, because a store into a hole would fault on a full disk. */
+  @SuppressWarnings("MustBeClosedChecker") // the arena is closed with its chunk
   private @Nullable ByteBuffer map(Path into) {
     try (FileChannel file =
         FileChannel.open(

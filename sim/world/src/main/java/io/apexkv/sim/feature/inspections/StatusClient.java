@@ -276,7 +276,8 @@ final class StatusClient extends SimClient {
     if (now.gets < before.count(Counter.READS) || now.puts < before.count(Counter.WRITES)) {
       return now + ", but has served more: " + before;
     }
-    long p99Micros = Math.max(in.getLong(), in.getLong());
+    long firstP99Micros = in.getLong();
+    long p99Micros = Math.max(firstP99Micros, in.getLong());
     if (!isBetween(0, p99Micros, 2 * world.nowNanos() / 1000)) {
       return "a latency of " + p99Micros + " microseconds, which is longer than the run";
     }
