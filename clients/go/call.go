@@ -3,6 +3,7 @@ package apexkv
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"time"
 )
 
@@ -83,7 +84,7 @@ func (c *cluster) do(ctx context.Context, k *call) error {
 // Descriptions and sessions need no room, because the requests that have the room may wait for them.
 func (c *cluster) pursue(ctx context.Context, k *call) error {
 	defer c.settle(k)
-	k.turn, k.trouble = random(1<<16), "no node has answered"
+	k.turn, k.trouble = rand.IntN(1<<16), "no node has answered"
 	refusal := c.refusal.Load()
 	for {
 		if c.life.Err() != nil {

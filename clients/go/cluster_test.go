@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"reflect"
 	"sort"
@@ -28,7 +29,7 @@ func realServers(t *testing.T) string {
 func realClient(t *testing.T) (*Client, string) {
 	client := must(New(realServers(t), WithTimeout(30*time.Second)))
 	t.Cleanup(func() { client.Close() })
-	return client, fmt.Sprintf("go:%d:", random(1<<30))
+	return client, fmt.Sprintf("go:%d:", rand.IntN(1<<30))
 }
 
 func together(goroutines int, work func(number int)) {

@@ -1,7 +1,8 @@
 package apexkv
 
 import (
-	"sort"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 )
@@ -150,14 +151,5 @@ func (p placement) groupsOfPrefix(prefix string) []uint64 {
 	for _, group := range p {
 		groups[group] = true
 	}
-	return ascending(groups)
-}
-
-func ascending[T any](byGroup map[uint64]T) []uint64 {
-	groups := make([]uint64, 0, len(byGroup))
-	for group := range byGroup {
-		groups = append(groups, group)
-	}
-	sort.Slice(groups, func(i, j int) bool { return groups[i] < groups[j] })
-	return groups
+	return slices.Sorted(maps.Keys(groups))
 }

@@ -3,7 +3,9 @@ package apexkv
 import (
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -67,7 +69,7 @@ func (p WatchPosition) IsZero() bool { return len(p.places) == 0 }
 
 func (p WatchPosition) String() string {
 	var parts []string
-	for _, group := range ascending(p.places) {
+	for _, group := range slices.Sorted(maps.Keys(p.places)) {
 		part := fmt.Sprintf("%d:%d", group, p.places[group].version)
 		if seen := p.places[group].seen; seen > 0 {
 			part += fmt.Sprintf("+%d", seen)

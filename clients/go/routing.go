@@ -1,6 +1,9 @@
 package apexkv
 
-import "time"
+import (
+	"math/rand/v2"
+	"time"
+)
 
 // Which node gets a request. A client may be unable to reach the addresses that nodes call each other by: in
 // containers, or behind a forwarded port. Then requests go through a node that answers, which forwards them.
@@ -229,7 +232,7 @@ func (c *cluster) nextReplica(group uint64, tried map[string]bool, left string) 
 	defer c.mu.Unlock()
 	const leads, follows, rests, wasLeft, useless = 0, 1, 2, 3, 4
 	bestRank := useless
-	for i, first := 0, random(len(c.nodes)); i < len(c.nodes); i++ {
+	for i, first := 0, rand.IntN(len(c.nodes)); i < len(c.nodes); i++ {
 		n, rank := c.nodes[(first+i)%len(c.nodes)], follows
 		c.noteFailure(n)
 		switch g := c.groups[group]; {

@@ -2,7 +2,7 @@ package apexkv
 
 import (
 	"context"
-	"hash/maphash"
+	"math/rand/v2"
 	"time"
 )
 
@@ -17,12 +17,7 @@ func backoff(failures int) time.Duration {
 	for ; failures > 1 && mean < longestPause; failures-- {
 		mean *= 2
 	}
-	return mean/2 + time.Duration(random(int(mean)))
-}
-
-// random is below bound. Before Go 1.20, math/rand gives the same numbers in every process.
-func random(bound int) int {
-	return int(new(maphash.Hash).Sum64() % uint64(bound))
+	return mean/2 + rand.N(mean)
 }
 
 // sleep says whether the whole time has passed before the context ended.
