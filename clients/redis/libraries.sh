@@ -4,7 +4,7 @@
 #
 #   clients/redis/libraries.sh [PORT]      default: 7001
 #
-# It needs Node.js 20 with npm, and Debian's redis-tools, python3-redis, golang-go and golang-gopkg-redis.v5-dev.
+# It needs Node.js 26 with npm, Go 1.27, and Debian's redis-tools, python3-redis and golang-gopkg-redis.v5-dev.
 # It fetches node-redis and ioredis into target/redis-libraries.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

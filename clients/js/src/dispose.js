@@ -1,8 +1,7 @@
 'use strict';
 
-/** Lets `await using` close the objects of a class, in the versions of Node.js that have it. */
+/** Lets `await using` close the objects of a class. */
 function closeOnDispose(type) {
-  if (Symbol.asyncDispose === undefined) return;
   type.prototype[Symbol.asyncDispose] = async function dispose() {
     await this.close();
   };

@@ -179,7 +179,7 @@ describe('with a real cluster', { skip: servers === undefined && 'APEX_SERVERS n
     stop.abort();
     await assert.rejects(waiting, { name: 'FailedError', code: 'ABORTED' });
     assert.equal(await client.tryLock(name), null);
-    await (Symbol.asyncDispose ? holder[Symbol.asyncDispose]() : holder.close());
+    await holder[Symbol.asyncDispose]();
     assert.equal(await client.get(name), null);
   });
 

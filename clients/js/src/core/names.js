@@ -7,11 +7,12 @@ const dns = require('node:dns');
  * a look-up that fails gives what the last good one found. After that, or while one hangs, the next is not waited for.
  */
 function lookupThatRemembers() {
+  /** @type {unknown[] | null} */
   let last = null;
   let isUnanswered = false;
   return (host, options, callback) => {
     const waits = last === null || !isUnanswered;
-    if (!waits) process.nextTick(callback, null, ...last);
+    if (!waits) process.nextTick(callback, null, ...(last ?? []));
     isUnanswered = true;
     dns.lookup(host, options, (error, ...found) => {
       if (!error) [last, isUnanswered] = [found, false];
