@@ -28,7 +28,7 @@ rust() { "$place/rust/target/debug/secure" "$@"; }
 build_rust() {
   mkdir -p "$place/rust/src"
   cp $here/secure.rs.txt "$place/rust/src/main.rs"
-  printf '%s\n' '[package]' 'name = "secure"' 'version = "0.0.0"' 'edition = "2021"' '[dependencies]' \
+  printf '%s\n' '[package]' 'name = "secure"' 'version = "0.0.0"' 'edition = "2024"' '[dependencies]' \
     "apexkv = { path = \"$PWD/clients/rust\" }" 'native-tls = "0.2"' >"$place/rust/Cargo.toml"
   CARGO_PROFILE_DEV_DEBUG=false cargo build --quiet --offline --manifest-path "$place/rust/Cargo.toml" \
     --config 'source.crates-io.replace-with="debian"' --config 'source.debian.directory="/usr/share/cargo/registry"'

@@ -110,7 +110,7 @@ impl QuorumKeyspace {
     }
 
     /// As [`scan`](QuorumKeyspace::scan), but only the keys.
-    pub fn keys(&self, scan: impl Into<Scan>) -> Result<impl Iterator<Item = Result<Vec<u8>>>> {
+    pub fn keys<S: Into<Scan>>(&self, scan: S) -> Result<impl Iterator<Item = Result<Vec<u8>>> + use<S>> {
         Ok(self.scan(scan.into().keys_only())?.map(|item| Ok(item?.key)))
     }
 

@@ -141,3 +141,11 @@ fn threads_can_share_everything() {
     fn is_shared<T: Send + Sync>() {}
     is_shared::<(ApexClient, Pending<()>, MergedScan, Watch, Lease, Lock, Error)>();
 }
+
+/// Only has to compile. Without `use<S>`, the returned iterators would borrow `self`.
+#[test]
+fn key_iterators_outlive_the_client_and_the_keyspace() {
+    type Keys = Box<dyn Iterator<Item = apexkv::Result<Vec<u8>>>>;
+    let _ = |client: ApexClient| -> apexkv::Result<Keys> { Ok(Box::new(client.keys("k")?)) };
+    let _ = |keyspace: apexkv::QuorumKeyspace| -> apexkv::Result<Keys> { Ok(Box::new(keyspace.keys("k")?)) };
+}

@@ -81,18 +81,18 @@ pub struct RollCall {
 impl RollCall {
     /// Whether a node is known to be of the client's cluster.
     pub fn admits(&self, description: &ClusterDescription) -> bool {
-        self.known.map_or(false, |known| known.admits(Identity::of(description)))
+        self.known.is_some_and(|known| known.admits(Identity::of(description)))
     }
 
     /// Nodes that stay unsure may have left the cluster before it got its first incarnation, and will never tell that.
     fn stays_unsure(&self, now: Instant) -> bool {
-        self.unsure.map_or(false, |(first, last)| now >= first + SETTLING_TIME && now < last + UNSURE_TIME)
+        self.unsure.is_some_and(|(first, last)| now >= first + SETTLING_TIME && now < last + UNSURE_TIME)
     }
 
     fn learn(&mut self, told: Identity, now: Instant) {
         let first = self.unsure.filter(|&(_, last)| now < last + UNSURE_TIME).map_or(now, |(first, _)| first);
         self.unsure = if told.is_sure { None } else { Some((first, now)) };
-        if told.is_sure && self.known.map_or(false, |known| known.may_become(told)) {
+        if told.is_sure && self.known.is_some_and(|known| known.may_become(told)) {
             self.known = Some(told);
         }
     }
@@ -103,13 +103,13 @@ impl Core {
     pub(super) fn is_still_ours(&mut self, description: &ClusterDescription) -> bool {
         let told = Identity::of(description);
         self.roll_call.learn(told, self.now);
-        !self.roll_call.known.map_or(false, |known| known.excludes(told))
+        !self.roll_call.known.is_some_and(|known| known.excludes(told))
     }
 
     /// A node has described itself on a new connection.
     pub(super) fn greeted(&mut self, link: usize, description: ClusterDescription) {
         let told = Identity::of(&description);
-        let may_become = self.roll_call.known.map_or(false, |known| known.may_become(told));
+        let may_become = self.roll_call.known.is_some_and(|known| known.may_become(told));
         let is_in_doubt = may_become && self.roll_call.stays_unsure(self.now);
         for each in 0..self.topology.links.len() {
             if is_in_doubt && told.incarnation != 0 && self.topology.links[each].is_open {
@@ -162,7 +162,7 @@ impl Core {
     fn has_vote(&self, &(link, told): &Vote) -> bool {
         let link = &self.topology.links[link];
         let same_id = self.roll_call.known.filter(|known| known.cluster == told.cluster);
-        link.is_seed || same_id.map_or(false, |known| link.is_trusted || known.incarnation == 0)
+        link.is_seed || same_id.is_some_and(|known| link.is_trusted || known.incarnation == 0)
     }
 
     fn decide(&mut self) {
@@ -179,7 +179,7 @@ impl Core {
                     self.timers.set(Timer::Grace, self.now + GRACE_TIME);
                 }
             }
-            (Some(best), _) if !known.map_or(false, |known| best.1.admits(known)) => self.adopt(best),
+            (Some(best), _) if !known.is_some_and(|known| best.1.admits(known)) => self.adopt(best),
             _ => self.turn_all_away(),
         }
     }
@@ -203,7 +203,7 @@ impl Core {
     fn adopt(&mut self, (link, told): Vote) {
         let mut held = self.end_roll_call();
         let description = held.remove(&link).expect("a vote is held");
-        if self.roll_call.known.replace(told).map_or(false, |known| !known.may_become(told)) {
+        if self.roll_call.known.replace(told).is_some_and(|known| !known.may_become(told)) {
             self.begin_anew(link);
             held.clear();
         }

@@ -206,7 +206,7 @@ impl Topology {
             _ => {}
         }
         let mut round = self.members.values().enumerate().cycle().skip(route.candidate).take(self.members.len());
-        match round.find(|(_, &link)| links[link].is_usable(now) && !links[link].is_out_of_reach()) {
+        match round.find(|&(_, &link)| links[link].is_usable(now) && !links[link].is_out_of_reach()) {
             Some((place, &link)) => {
                 route.candidate = place;
                 Some(link)
