@@ -51,7 +51,7 @@ class Client:
         for call in sorted(calls, key=lambda call: call.startswith("+")):
             try:
                 outcomes[call] = (await asyncio.wait_for(self.process.stdout.readline(), PATIENCE)).decode().split()
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 pass
             if not outcomes.get(call):
                 raise Broken("%s: its driver did not answer %s" % (self.name, call))

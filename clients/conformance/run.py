@@ -52,7 +52,7 @@ async def reach(cluster, name, relation, number):
 async def expect(process, call, expected):
     try:
         line = (await asyncio.wait_for(process.stdout.readline(), PATIENCE)).decode()
-    except asyncio.TimeoutError:
+    except TimeoutError:
         line = ""
     outcome = line.rstrip("\n") if line else "nothing"
     if not fnmatch.fnmatchcase(unquote(outcome), unquote(expected)):
@@ -82,7 +82,7 @@ async def converse(dialogue, cluster, process):
     try:
         if await asyncio.wait_for(process.wait(), PATIENCE) != 0:
             raise Differs("the driver ended with %d" % process.returncode)
-    except asyncio.TimeoutError:
+    except TimeoutError:
         raise Differs("the driver did not end with its input") from None
     if cluster.applied != dialogue.get("applied", cluster.applied):
         raise Differs("applied was %s, expected %s" % (cluster.applied, dialogue["applied"]))

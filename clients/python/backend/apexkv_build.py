@@ -4,13 +4,11 @@ pip downloads every other backend before it builds, even one that is installed. 
 ``./apex dist`` writes a wheel with the same files, and needs no Python for it.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import io
-import json
 import tarfile
+import tomllib
 import zipfile
 from pathlib import Path
 from typing import Any
@@ -54,10 +52,8 @@ def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
 
 
 def _project() -> dict[str, Any]:
-    """The table [project]. Python reads TOML only from 3.11 on, so the table keeps to values that are also JSON."""
-    table = (ROOT / "pyproject.toml").read_text("utf-8").split("\n[project]\n")[1].split("\n[")[0]
-    pairs = [line.split("=", 1) for line in table.splitlines() if line.strip() and not line.startswith("#")]
-    project = {key.strip(): json.loads(value) for key, value in pairs}
+    """The table [project] of pyproject.toml."""
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
     unknown = sorted(project.keys() - FIELDS.keys() - {"readme"})
     if unknown:
         raise ValueError(f"pyproject.toml has {unknown}, which would be lost. Add them to FIELDS in {__file__}.")

@@ -1,7 +1,5 @@
 """The time that a client spends with one cluster."""
 
-from __future__ import annotations
-
 import threading
 
 #: The error of a request whose era is over.

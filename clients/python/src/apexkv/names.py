@@ -1,7 +1,5 @@
 """The addresses of host names. A name server that is down must not make a running node unreachable."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import threading

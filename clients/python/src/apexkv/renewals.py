@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import concurrent.futures
 import threading
 import time
 from typing import TYPE_CHECKING
@@ -85,7 +84,7 @@ class Renewals:
                     return
                 self._confirmed_at = sent_at
                 pause = sent_at + self._time_to_live / 3 - time.monotonic()
-            except (ApexError, concurrent.futures.TimeoutError) as error:
+            except (ApexError, TimeoutError) as error:
                 if _is_final(error):
                     return
                 pause = self._time_to_live / 20

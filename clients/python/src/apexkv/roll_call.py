@@ -4,8 +4,6 @@ See "The right cluster" in docs/reference/wire-protocol.md. If a node is not kno
 connection to that cluster is open, all addresses are asked. Connections that have answered are *held* until then.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import wire
