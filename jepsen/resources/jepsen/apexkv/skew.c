@@ -1,7 +1,7 @@
 /* The clocks of one process, made wrong.
  *
- * As a library (gcc -shared -fPIC -o skew.so skew.c -ldl), loaded by LD_PRELOAD, it stands between a process and its clocks. As a program
- * (gcc -DTOOL -o skew skew.c) it says how wrong they are, in a file that both map (APEXKV_SKEW_FILE), while the process runs:
+ * As a library (gcc -std=c23 -shared -fPIC -o skew.so skew.c -ldl), loaded by LD_PRELOAD, it stands between a process and its clocks. As a program
+ * (gcc -std=c23 -DTOOL -o skew skew.c) it says how wrong they are, in a file that both map (APEXKV_SKEW_FILE), while the process runs:
  *
  *   skew FILE set PPB MILLIS   both clocks run at PPB / 10^9 of the true rate; the wall clock jumps to MILLIS beside the true time
  *   skew FILE reset            the true rate and the true wall clock again

@@ -55,8 +55,8 @@
   []
   (let [source (str hosts/directory "/skew.c")]
     (c/upload-resource! "jepsen/apexkv/skew.c" source)
-    (c/exec :gcc :-O2 :-shared :-fPIC :-o hosts/skew-library source :-ldl)
-    (c/exec :gcc :-O2 :-DTOOL :-o hosts/skew-tool source)
+    (c/exec :gcc "-std=c23" :-O2 :-shared :-fPIC :-o hosts/skew-library source :-ldl)
+    (c/exec :gcc "-std=c23" :-O2 :-DTOOL :-o hosts/skew-tool source)
     (c/exec :rm :-f hosts/skew-file)))
 
 (defn apex!

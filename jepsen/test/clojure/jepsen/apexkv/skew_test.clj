@@ -26,8 +26,8 @@
       (let [source "resources/jepsen/apexkv/skew.c"]
         (.mkdirs dir)
         (io/delete-file (path "clock") true)
-        (run "gcc" "-Wall" "-Wextra" "-Werror" "-O2" "-shared" "-fPIC" "-o" (path "skew.so") source "-ldl")
-        (run "gcc" "-Wall" "-Wextra" "-Werror" "-O2" "-DTOOL" "-o" (path "skew") source)
+        (run "gcc" "-std=c23" "-Wall" "-Wextra" "-Werror" "-O2" "-shared" "-fPIC" "-o" (path "skew.so") source "-ldl")
+        (run "gcc" "-std=c23" "-Wall" "-Wextra" "-Werror" "-O2" "-DTOOL" "-o" (path "skew") source)
         (test))
       (is true "no gcc, or no Linux: nothing can be tried"))))
 
