@@ -1,5 +1,5 @@
 name: languages
-description: Installs the versions of Python, Node.js, Go and Rust that the clients require.
+description: Installs micromamba, and the required versions of Python, Node.js, Go, Rust and GCC.
 runs:
   using: composite
   steps:
@@ -10,4 +10,9 @@ runs:
     - uses: actions/setup-go@v5
       with: {go-version: "1.27", cache: false}
     - run: rustup toolchain install 1.100 --profile minimal --component clippy && rustup default 1.100
+      shell: bash
+    - uses: mamba-org/setup-micromamba@v2
+    - run: |
+        micromamba create -y -p "$RUNNER_TEMP/gcc" -c conda-forge gcc=16
+        sudo ln -sf "$RUNNER_TEMP/gcc/bin/gcc" /usr/local/bin/gcc
       shell: bash

@@ -24,9 +24,8 @@ jobs:
         with: {fetch-depth: 0}
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
+      # The runner has Chromium.
       - uses: ./.github/languages
-      # For Kubernetes and the linters. The runner has Chromium.
-      - uses: mamba-org/setup-micromamba@v2
       # As root, the scripts install their tools, and tests can mount small file systems.
       - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/${{ matrix.script }}
 

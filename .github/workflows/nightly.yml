@@ -48,7 +48,6 @@ jobs:
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
       - uses: ./.github/languages
-      - uses: mamba-org/setup-micromamba@v2
       - run: .ci/long soak
 
   spark:
@@ -85,6 +84,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: ./.github/languages
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends leiningen gnuplot-nox graphviz
       # Built without sudo, to use the Maven cache.
       - run: ./apex dist --output apexkv.tar.gz

@@ -71,7 +71,7 @@ token=$(./apex user add tester --role tester --dir "$place/cluster" 2>/dev/null)
 
 for language in "$@"; do
   case $language in
-  java) "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 --release 17 -d "$place" -cp "$library" $here/SecureClient.java ;;
+  java) "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -d "$place" -cp "$library" $here/SecureClient.java ;;
   go) (cd clients/go && command go build -o "$place/go" ./internal/secure) ;;
   rust) build_rust ;;
   esac
