@@ -53,19 +53,23 @@ func newStore(t *testing.T, client *kubernetes.Client) *store {
 	s.reads = suite.NewKVRecorder(client.KV, s.lists)
 	client.KV, client.Kubernetes = s.reads, s.lists
 	s.transformer.Store(new(value.Transformer(s.prefix)))
+	s.open(t, nil)
+	return s
+}
 
-	compactor := etcd3.NewCompactor(client.Client, 0, clock.RealClock{}, nil)
+// open replaces the storage layer. With a reverseKey, its watches may do without previous values.
+func (s *store) open(t *testing.T, reverseKey storage.ReverseKeyFunc) {
+	compactor := etcd3.NewCompactor(s.client.Client, 0, clock.RealClock{}, nil)
 	t.Cleanup(compactor.Stop)
 	leases := etcd3.NewDefaultLeaseManagerConfig()
 	leases.ReuseDurationSeconds = 1
 	versioner := storage.APIObjectVersioner{}
-	inner, err := etcd3.New(client, compactor, s.codec,
+	inner, err := etcd3.New(s.client, compactor, s.codec,
 		func() runtime.Object { return &example.Pod{} }, func() runtime.Object { return &example.PodList{} },
-		"", "/pods/", pods, s, leases, etcd3.NewDefaultDecoder(s.codec, versioner), versioner)
+		reverseKey, "", "/pods/", pods, s, leases, etcd3.NewDefaultDecoder(s.codec, versioner), versioner)
 	require.NoError(t, err)
 	t.Cleanup(inner.Close)
 	s.Interface = inner
-	return s
 }
 
 func (s *store) TransformFromStorage(ctx context.Context, data []byte, key value.Context) ([]byte, bool, error) {

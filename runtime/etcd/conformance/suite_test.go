@@ -2,6 +2,7 @@ package conformance
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -52,7 +53,6 @@ var tests = []struct {
 }{
 	{"CreateWithTTL", plain(suite.RunTestCreateWithTTL)},
 	{"CreateWithKeyExist", plain(suite.RunTestCreateWithKeyExist)},
-	{"Get", plain(suite.RunTestGet)},
 	{"UnconditionalDelete", plain(suite.RunTestUnconditionalDelete)},
 	{"ConditionalDelete", plain(suite.RunTestConditionalDelete)},
 	{"DeleteWithSuggestion", plain(suite.RunTestDeleteWithSuggestion)},
@@ -76,7 +76,6 @@ var tests = []struct {
 	{"DelayedWatchDelivery", plain(suite.RunTestDelayedWatchDelivery)},
 	{"WatchContextCancel", plain(suite.RunTestWatchContextCancel)},
 	{"WatcherTimeout", plain(suite.RunTestWatcherTimeout)},
-	{"WatchDeleteEventObjectHaveLatestRV", plain(suite.RunTestWatchDeleteEventObjectHaveLatestRV)},
 	{"WatchInitializationSignal", plain(suite.RunTestWatchInitializationSignal)},
 	{"ClusterScopedWatch", plain(suite.RunTestClusterScopedWatch)},
 	{"NamespaceScopedWatch", plain(suite.RunTestNamespaceScopedWatch)},
@@ -86,6 +85,18 @@ var tests = []struct {
 	{"WatchListMatchSingle", plain(suite.RunWatchListMatchSingle)},
 	{"Create", func(ctx context.Context, t *testing.T, s *store) {
 		suite.RunTestCreate(ctx, t, s, s.checkKey)
+	}},
+	{"Get", func(ctx context.Context, t *testing.T, s *store) {
+		suite.RunTestGet(ctx, t, s, s.raiseRevision)
+	}},
+	{"DeleteOnce", func(ctx context.Context, t *testing.T, s *store) {
+		suite.RunTestDeleteOnce(ctx, t, s, "", s.codec)
+	}},
+	{"UpdateOnce", func(ctx context.Context, t *testing.T, s *store) {
+		suite.RunTestUpdateOnce(ctx, t, s, "", s.codec)
+	}},
+	{"OptimisticConcurrency", func(ctx context.Context, t *testing.T, s *store) {
+		suite.RunTestOptimisticConcurrency(ctx, t, s, false, s.lists)
 	}},
 	{"List", func(ctx context.Context, t *testing.T, s *store) {
 		suite.RunTestList(ctx, t, s, s.compact, false, s.lists)
@@ -144,6 +155,26 @@ var tests = []struct {
 	}},
 	{"WatchFromZero", func(ctx context.Context, t *testing.T, s *store) {
 		suite.RunTestWatchFromZero(ctx, t, s, s.compact)
+	}},
+	{"WatchDeleteEventObjectHaveLatestRV", func(ctx context.Context, t *testing.T, s *store) {
+		suite.RunTestWatchDeleteEventObjectHaveLatestRV(ctx, t, s, true, false, nil)
+	}},
+	{"WatchWithoutPrevKV", func(ctx context.Context, t *testing.T, s *store) {
+		watches := suite.NewWatchRecorder(s.client.Watcher)
+		s.client.Watcher = watches
+		s.open(t, suite.PodReverseKeyFunc("/pods", true))
+		suite.RunTestWatchDeleteEventObjectHaveLatestRV(ctx, t, s, true, true, watches)
+	}},
+	{"WatchWithoutPrevKVReverseError", func(ctx context.Context, t *testing.T, s *store) {
+		invalid := errors.New("invalid key")
+		s.open(t, func(string) (string, string, error) { return "", "", invalid })
+		suite.RunTestWatchWithoutPrevKVReverseError(ctx, t, s, invalid)
+	}},
+	{"WatchMultiKeyTransaction", func(ctx context.Context, t *testing.T, s *store) {
+		suite.RunTestWatchMultiKeyTransaction(ctx, t, s, s.client.Client)
+	}},
+	{"WatchResync", func(ctx context.Context, t *testing.T, s *store) {
+		suite.RunTestWatchResync(ctx, t, s, false, false, s.compact, nil, nil)
 	}},
 	{"WatchError", func(ctx context.Context, t *testing.T, s *store) {
 		suite.RunTestWatchError(ctx, t, s)
