@@ -102,7 +102,7 @@
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <!-- Later versions print unrelated text into the output of tests. -->
+    <!-- Later versions print a message to AI agents into the output of tests. -->
     <jqwik.version>1.9.3</jqwik.version>
     <!-- Released programs use apexkv-junit with JUnit 5, and this jqwik is built on it. -->
     <junit.version>5.14.4</junit.version>

@@ -55,10 +55,11 @@
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
     </dependency>
+    <!-- Released programs use the starter with this version. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>7.12.0</version>
+      <version>6.6.1</version>
     </dependency>
   </dependencies>
 

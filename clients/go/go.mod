@@ -1,3 +1,3 @@
 module github.com/apexkv/apexkv/clients/go
 
-go 1.27.0
+go 1.27

@@ -15,7 +15,6 @@
   <name>ApexKV for Spring Boot</name>
   <description>Auto-configures an ApexKV client or an embedded node. Built only with -Dspring.</description>
 
-
   <dependencyManagement>
     <dependencies>
       <!-- First, so that the tests keep this project's JUnit. -->
@@ -80,7 +79,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-test-support</artifactId>
-      <version>${shedlock.version}</version>
+      <version>6.6.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
