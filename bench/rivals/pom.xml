@@ -18,7 +18,7 @@
   <description>Libraries of other people behind ApexKV's client protocol, for ./apex bench compare</description>
 
   <properties>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
   </properties>
 
   <dependencies>
