@@ -88,6 +88,8 @@ func (s *store) UpdateTransformer(modify suite.TransformerModifier) func() {
 	return func() { s.transformer.Store(before) }
 }
 
+func (s *store) UnderlyingStorage() storage.Interface { return s.Interface }
+
 func (s *store) UpdatePrefixTransformer(modify suite.PrefixTransformerModifier) func() {
 	return s.UpdateTransformer(func(value.Transformer) value.Transformer {
 		return modify(suite.NewPrefixTransformer([]byte(valuePrefix), false))
