@@ -27,6 +27,8 @@ const valuePrefix = "test!"
 
 var pods = schema.GroupResource{Resource: "pods"}
 
+var podOfKey = suite.PodReverseKeyFunc("/pods", true)
+
 // store is kube-apiserver's storage layer, with the hooks that the suite needs.
 type store struct {
 	storage.Interface
@@ -53,11 +55,11 @@ func newStore(t *testing.T, client *kubernetes.Client) *store {
 	s.reads = suite.NewKVRecorder(client.KV, s.lists)
 	client.KV, client.Kubernetes = s.reads, s.lists
 	s.transformer.Store(new(value.Transformer(s.prefix)))
-	s.open(t, nil)
+	s.open(t, podOfKey)
 	return s
 }
 
-// open replaces the storage layer. With a reverseKey, its watches may do without previous values.
+// open replaces the storage layer. Its watches without previous values get names from reverseKey.
 func (s *store) open(t *testing.T, reverseKey storage.ReverseKeyFunc) {
 	compactor := etcd3.NewCompactor(s.client.Client, 0, clock.RealClock{}, nil)
 	t.Cleanup(compactor.Stop)

@@ -162,7 +162,7 @@ var tests = []struct {
 	{"WatchWithoutPrevKV", func(ctx context.Context, t *testing.T, s *store) {
 		watches := suite.NewWatchRecorder(s.client.Watcher)
 		s.client.Watcher = watches
-		s.open(t, suite.PodReverseKeyFunc("/pods", true))
+		s.open(t, podOfKey)
 		suite.RunTestWatchDeleteEventObjectHaveLatestRV(ctx, t, s, true, true, watches)
 	}},
 	{"WatchWithoutPrevKVReverseError", func(ctx context.Context, t *testing.T, s *store) {
