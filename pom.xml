@@ -61,8 +61,9 @@
 
     <javac.warnings>-Werror</javac.warnings>
 
-    <!-- More options of Error Prone for one module. -->
+    <!-- More options of Error Prone, and a pattern of the files that it skips besides generated sources. .ci/check sets both. -->
     <error-prone.more></error-prone.more>
+    <error-prone.skipped></error-prone.skipped>
 
     <!-- How many Javas share the test classes of one module. -->
     <test-java.count>2</test-java.count>
@@ -687,7 +688,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.apexkv -XepOpt:NullAway:ExcludedFieldAnnotations=${filled-from-outside} ${error-prone.off} ${error-prone.more}</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.apexkv -XepOpt:NullAway:ExcludedFieldAnnotations=${filled-from-outside} -XepExcludedPaths:.*/generated-sources/.*|${error-prone.skipped} ${error-prone.off} ${error-prone.more}</arg>
               </compilerArgs>
             </configuration>
           </plugin>

@@ -31,11 +31,6 @@
     </dependency>
   </dependencies>
 
-  <properties>
-    <!-- What JMH generates around each benchmark is not ours to analyse. -->
-    <error-prone.more>-XepExcludedPaths:.*/generated-sources/.*</error-prone.more>
-  </properties>
-
   <build>
     <plugins>
       <plugin>
