@@ -76,6 +76,7 @@
       <version>${shedlock.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- The test kit of ShedLock 6 runs on both major versions that the starter supports. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-test-support</artifactId>
