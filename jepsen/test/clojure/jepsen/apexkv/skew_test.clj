@@ -18,7 +18,7 @@
 
 (defn- compiles? []
   (and (= "Linux" (System/getProperty "os.name"))
-       (zero? (:exit (shell/sh "bash" "-c" "gcc -std=c23 -E -x c /dev/null")))))
+       (zero? (:exit (shell/sh "bash" "-c" "command -v gcc")))))
 
 (use-fixtures :each
   (fn [test]
@@ -29,7 +29,7 @@
         (run "gcc" "-std=c23" "-Wall" "-Wextra" "-Werror" "-O2" "-shared" "-fPIC" "-o" (path "skew.so") source "-ldl")
         (run "gcc" "-std=c23" "-Wall" "-Wextra" "-Werror" "-O2" "-DTOOL" "-o" (path "skew") source)
         (test))
-      (is true "no gcc for C23, or no Linux: nothing can be tried"))))
+      (is true "no gcc, or no Linux: nothing can be tried"))))
 
 (defn- set-clock! [clock]
   (apply run (path "skew") (map str (clocks/arguments (path "clock") clock))))
