@@ -15,6 +15,7 @@ import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.PeerFrame;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RestrictedAccessTest {
   private static final int CRASH_POINTS = 12;
   private static final UserTable CLOSED = UsersTest.withAdmin(UserTable.OPEN).withDefaultOff();
+  private static final UserTable REOPENED = CLOSED.with(UserTable.OPEN.users().getFirst());
 
   private static MiniCluster cluster(int size) {
     MiniCluster cluster = MiniCluster.elected(size, 1, Configs.SMALL);
@@ -83,17 +85,49 @@ final class RestrictedAccessTest {
     setUsers(three, CLOSED, 200);
     MiniServer follower = three.follower(0);
     three.kill(follower);
-    MiniServer leader = Objects.requireNonNull(three.leader(0));
-    UserTable reopened = CLOSED.with(UserTable.OPEN.users().getFirst());
-    MiniClient admin = new MiniClient(three, leader, 4);
-    leader.kernel.identified(three.now, 4, new Principal(Principal.SERVER, 0, 0, false));
-    Payload change =
-        new Payload().u64(leader.kernel.users().version()).raw(UserCodec.encode(reopened));
-    assertEquals("OK", admin.ask(ClientCommand.SET_USERS, change));
+    changeAsServer(three, REOPENED, 4);
     three.restart(follower);
-    three.await(() -> reopened.equals(follower.kernel.users().table()), "the new table");
+    three.await(() -> REOPENED.equals(follower.kernel.users().table()), "the new table");
     three.run(100);
     assertEquals(0, StrangerTest.superblock(follower).logNotes().restrictionIndex());
+  }
+
+  /** Its superblock has only the first restriction, and its log ends with the open table. */
+  @Test
+  void aFollowerThatCrashedBetweenTwoRestrictionsIsFenced() {
+    MiniCluster three = cluster(3);
+    setUsers(three, CLOSED, 200);
+    MiniServer follower = three.follower(0);
+    follower.superblockHangs = true;
+    changeAsServer(three, REOPENED, 4);
+    three.run(20);
+    assertEquals(REOPENED, follower.kernel.users().table());
+    three.kill(follower);
+    follower.superblockHangs = false;
+    assertTrue(StrangerTest.superblock(follower).has(Superblock.ACCESS_RESTRICTED));
+    long openVersion = follower.kernel.users().version();
+    changeAsServer(three, CLOSED, 5);
+    three.run(3000);
+
+    three.lose(PeerFrame.APPEND);
+    three.restart(follower);
+    for (int step = 0; step < 10_000; step++) {
+      three.step();
+      assertNull(follower.kernel.users().table(), "step " + step);
+    }
+    assertEquals(openVersion, follower.kernel.view(0).lastIndex());
+    three.healAll();
+    three.await(() -> follower.kernel.users().table() != null, "it serves");
+    assertEquals(CLOSED, follower.kernel.users().table());
+  }
+
+  private static void changeAsServer(MiniCluster cluster, UserTable table, long connection) {
+    MiniServer leader = Objects.requireNonNull(cluster.leader(0));
+    MiniClient admin = new MiniClient(cluster, leader, connection);
+    leader.kernel.identified(cluster.now, connection, new Principal(Principal.SERVER, 0, 0, false));
+    Payload change =
+        new Payload().u64(leader.kernel.users().version()).raw(UserCodec.encode(table));
+    assertEquals("OK", admin.ask(ClientCommand.SET_USERS, change));
   }
 
   /** The log keeps an open table of an earlier term. */
