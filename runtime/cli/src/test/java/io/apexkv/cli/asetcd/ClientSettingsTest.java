@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A member's client and metrics ports, as curl and openssl see them. With -Dapex.control=etcd, the
@@ -210,6 +212,39 @@ class ClientSettingsTest {
     String put = socket + "/v3/kv/put -d {\"key\":\"%s\",\"value\":\"%<s\"}";
     assertTrue(serves(put.formatted("a".repeat(2000))));
     assertTrue(tools.curl(put.formatted("a".repeat(4000))).contains("request is too large"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--http1.1", "--http2"})
+  void headAndExpectContinueWorkInBothProtocols(String protocol) throws Exception {
+    String url = protocol + " --cacert ca.crt https://" + client;
+    start("--listen-client-urls https://" + client + FILES, url + RANGE);
+    for (String path : List.of("/metrics", "/health", "/readyz", "/v3/kv/range", "/unknown")) {
+      TlsTools.Result head = tools.run("curl -sS --noproxy * --max-time 20 --head " + url + path);
+      assertEquals(0, head.code(), path + ": " + head.text());
+    }
+    String response = tools.curl(url + RANGE + "-H Expect:100-continue");
+    assertTrue(response.matches("(?s)HTTP/\\S+ 100.*HTTP/\\S+ 200.*revision.*"), response);
+  }
+
+  @Test
+  void aCertificateWithoutACommonNameIsToldToLogIn() throws Exception {
+    tools.issueWith("-days 2", "unnamed", "", "ca", BOTH);
+    String url = "--cacert ca.crt --cert unnamed.crt --key unnamed.key https://" + client;
+    start(
+        "--listen-client-urls https://%s --client-cert-auth --trusted-ca-file ca.crt%s"
+            .formatted(client, FILES),
+        url + RANGE);
+    String root = " -d {\"name\":\"root\",\"password\":\"pw\"}";
+    assertTrue(serves(url + "/v3/auth/user/add" + root));
+    assertTrue(serves(url + "/v3/auth/user/grant -d {\"user\":\"root\",\"role\":\"root\"}"));
+    assertTrue(serves(url + "/v3/auth/enable -d {}"));
+
+    String refusal = tools.curl(url + RANGE);
+    assertTrue(refusal.matches("(?s)HTTP/\\S+ 400.*user name is empty.*"), refusal);
+    String login = tools.curl(url + "/v3/auth/authenticate" + root);
+    String token = login.replaceFirst("(?s).*\"token\":\"([^\"]*)\".*", "$1");
+    assertTrue(serves(url + RANGE + "-H Authorization:" + token));
   }
 
   @Test

@@ -53,7 +53,8 @@ record TlsTools(Path directory) {
     if (!Files.exists(file(name + ".key"))) {
       openssl("ecparam -genkey -name prime256v1 -out " + name + ".key");
     }
-    openssl("req -new -key %s.key -subj /O=test/CN=%s -out request".formatted(name, subject));
+    String commonName = subject.isEmpty() ? "" : "/CN=" + subject;
+    openssl("req -new -key %s.key -subj /O=test%s -out request".formatted(name, commonName));
     Files.write(file("extensions"), List.of(extensions));
     openssl(
         "x509 -req -in request -out %s.crt %s %s %s"

@@ -8,8 +8,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.List;
@@ -131,7 +136,7 @@ public final class Gateway {
         .pipeline()
         .addLast(
             codec,
-            new HttpServerExpectContinueHandler(),
+            new ContinueHandler(),
             writer,
             new GatewayConnection(this, client, meter, writer));
   }
@@ -140,5 +145,13 @@ public final class Gateway {
   public void drain(long deadlineNanos) throws InterruptedException {
     boolean _ =
         calls.tryAcquire(MAX_CHANNELS, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Netty's own 100 (Continue) has a Content-Length, which HTTP/2 clients reject. */
+  private static final class ContinueHandler extends HttpServerExpectContinueHandler {
+    @Override
+    protected HttpResponse acceptMessage(HttpRequest request) {
+      return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE);
+    }
   }
 }

@@ -141,8 +141,10 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     String host = request.headers().get(HttpHeaderNames.HOST, "");
     String url = caller.url();
+    // At etcd's gateway, a certificate without a common name is anonymous, and is told to log in.
+    String subject = caller.subject().contains("CN=") ? caller.subject() : "";
     return new EtcdCaller(
-        caller.subject(),
+        subject,
         host.isEmpty() ? url : url.substring(0, url.indexOf("//")) + "//" + host,
         request.headers().contains("Grpc-Metadata-Hasleader", "true", false),
         Stream.of("Grpc-Metadata-Token", "Authorization", "Grpc-Metadata-Authorization")

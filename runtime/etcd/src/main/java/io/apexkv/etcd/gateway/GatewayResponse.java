@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -87,6 +88,9 @@ final class GatewayResponse {
     ByteBuf bytes = bytesOf(json);
     HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
     HttpUtil.setContentLength(response, bytes.readableBytes());
+    if (request.method().equals(HttpMethod.HEAD)) {
+      bytes.clear(); // only the codec of HTTP/1.1 would drop the body
+    }
     var _ = channel.write(withHeaders(response));
     endWith(new DefaultLastHttpContent(writeLeading(bytes)));
   }
