@@ -135,7 +135,10 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
   }
 
   private void fillAndFree(@Nullable String keyspace, long maxBytes, boolean hasForeignFiles) {
-    DiskFillClient filler = context.add(new DiskFillClient(context, keyspace, hasForeignFiles));
+    boolean hasLongKeys =
+        hasForeignFiles
+            && (keyspace == null || SmallDisks.survivesQuorumTombstones(context.plan()));
+    DiskFillClient filler = context.add(new DiskFillClient(context, keyspace, hasLongKeys));
     ForeignFiles foreign = new ForeignFiles(context.world());
     filler.fill(maxBytes);
     context.await(

@@ -2,6 +2,7 @@ package io.apexkv.sim.feature.diskspace;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -9,6 +10,7 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Gives the servers of a plan disks of a fixed size, which a few hundred values fill. */
 final class SmallDisks {
@@ -30,6 +32,16 @@ final class SmallDisks {
 
   static boolean isSizeLimit(Fault fault) {
     return fault.kind() == FaultKind.DISK_FULL && fault.magnitude() > 0;
+  }
+
+  /**
+   * Whether the smallest disk recovers from as many quorum tombstones as the largest can hold. At
+   * older levels it must store them all, also those of keys that it never had.
+   */
+  static boolean survivesQuorumTombstones(Plan plan) {
+    Stream<Fault> limits = plan.faults().stream().filter(SmallDisks::isSizeLimit);
+    return plan.allows(FeatureGate.TOMBSTONE_ADMISSION)
+        || limits.mapToLong(Fault::magnitude).distinct().count() == 1;
   }
 
   /** In half of the plans all disks are equal. In the others one is smaller than the rest. */
