@@ -3,6 +3,7 @@ package io.apexkv.sim.feature.diskspace;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -35,13 +36,15 @@ final class SmallDisks {
   }
 
   /**
-   * Whether the smallest disk recovers from as many quorum tombstones as the largest can hold. At
-   * older levels it must store them all, also those of keys that it never had.
+   * Whether the SSTables of a smaller disk may be unable to hold the quorum tombstones of the
+   * larger disks. Below level 3, a replica must also store the tombstones of keys that it never
+   * had.
    */
-  static boolean survivesQuorumTombstones(Plan plan) {
+  static boolean mayOverflowWithTombstones(Plan plan) {
     Stream<Fault> limits = plan.faults().stream().filter(SmallDisks::isSizeLimit);
-    return plan.allows(FeatureGate.TOMBSTONE_ADMISSION)
-        || limits.mapToLong(Fault::magnitude).distinct().count() == 1;
+    return Needs.TABLES.test(plan)
+        && !plan.allows(FeatureGate.TOMBSTONE_ADMISSION)
+        && limits.mapToLong(Fault::magnitude).distinct().count() > 1;
   }
 
   /** In half of the plans all disks are equal. In the others one is smaller than the rest. */
