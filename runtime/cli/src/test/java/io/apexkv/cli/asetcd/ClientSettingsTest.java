@@ -215,13 +215,14 @@ class ClientSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--http1.1", "--http2"})
-  void headAndExpectContinueWorkInBothProtocols(String protocol) throws Exception {
-    String url = protocol + " --cacert ca.crt https://" + client;
+  @ValueSource(strings = {"1.1", "2"})
+  void headAndExpectContinueWorkInBothProtocols(String version) throws Exception {
+    String url = "--http" + version + " --cacert ca.crt https://" + client;
     start("--listen-client-urls https://" + client + FILES, url + RANGE);
     for (String path : List.of("/metrics", "/health", "/readyz", "/v3/kv/range", "/unknown")) {
       TlsTools.Result head = tools.run("curl -sS --noproxy * --max-time 20 --head " + url + path);
       assertEquals(0, head.code(), path + ": " + head.text());
+      assertTrue(head.text().startsWith("HTTP/" + version + " "), head.text());
     }
     String response = tools.curl(url + RANGE + "-H Expect:100-continue");
     assertTrue(response.matches("(?s)HTTP/\\S+ 100.*HTTP/\\S+ 200.*revision.*"), response);
@@ -240,8 +241,10 @@ class ClientSettingsTest {
     assertTrue(serves(url + "/v3/auth/user/grant -d {\"user\":\"root\",\"role\":\"root\"}"));
     assertTrue(serves(url + "/v3/auth/enable -d {}"));
 
-    String refusal = tools.curl(url + RANGE);
-    assertTrue(refusal.matches("(?s)HTTP/\\S+ 400.*user name is empty.*"), refusal);
+    for (String request : List.of(RANGE, "/v3/lease/grant -d {\"TTL\":60}")) {
+      String refusal = tools.curl(url + request);
+      assertTrue(refusal.matches("(?s)HTTP/\\S+ 400.*user name is empty.*"), refusal);
+    }
     String login = tools.curl(url + "/v3/auth/authenticate" + root);
     String token = login.replaceFirst("(?s).*\"token\":\"([^\"]*)\".*", "$1");
     assertTrue(serves(url + RANGE + "-H Authorization:" + token));
