@@ -3,7 +3,7 @@
   (:require [clojure.java.io :as io]
             [clojure.java.shell :as shell]
             [clojure.string :as str]
-            [clojure.test :refer [deftest is use-fixtures]]
+            [clojure.test :refer [deftest is use-fixtures with-test-out]]
             [jepsen.apexkv.hosts :as hosts]
             [jepsen.apexkv.scripts :as scripts])
   (:import (java.nio.file Files Path)
@@ -19,7 +19,7 @@
       (do (.mkdirs (io/file dir "app/bin"))
           (doseq [file [pid-file (here hosts/log)]] (io/delete-file file true))
           (test))
-      (is true "nodes are Linux hosts; this is not one"))))
+      (with-test-out (println "skipped: it needs Linux")))))
 
 (defn- run [script] (shell/sh "bash" "-c" (here script)))
 

@@ -3,7 +3,7 @@
   (:require [clojure.java.io :as io]
             [clojure.java.shell :as shell]
             [clojure.string :as str]
-            [clojure.test :refer [deftest is use-fixtures]]
+            [clojure.test :refer [deftest is use-fixtures with-test-out]]
             [jepsen.apexkv.clocks :as clocks]))
 
 (def ^:private dir (io/file "target/skew"))
@@ -29,7 +29,7 @@
         (run "gcc" "-std=c23" "-Wall" "-Wextra" "-Werror" "-O2" "-shared" "-fPIC" "-o" (path "skew.so") source "-ldl")
         (run "gcc" "-std=c23" "-Wall" "-Wextra" "-Werror" "-O2" "-DTOOL" "-o" (path "skew") source)
         (test))
-      (is true "no gcc, or no Linux: nothing can be tried"))))
+      (with-test-out (println "skipped: it needs Linux and gcc")))))
 
 (defn- set-clock! [clock]
   (apply run (path "skew") (map str (clocks/arguments (path "clock") clock))))
