@@ -4,7 +4,8 @@
   An increment that is ok has the value {:token t, :wrote n}. One that is :late? was written after its client had given the lock up.")
 
 (defn verdict
-  "No two holders wrote the same number, tokens grow with the numbers, no late write was applied, and the counter has every increment."
+  "No two holders wrote the same number, tokens grow with the numbers, no late write was applied, and the counter has every increment.
+  The result is :unknown if the run could not have shown a fault: that takes two holders and one refused write."
   [ops]
   (let [adds      (filter #(= :add (:f %)) ops)
         applied   (sort-by (comp :wrote :value) (filter #(= :ok (:type %)) adds))
@@ -13,12 +14,16 @@
                         :when (not (and (< (:wrote a) (:wrote b)) (< (:token a) (:token b))))]
                     [a b])
         late      (filter :late? applied)
+        fenced    (count (filter #(and (= :fail (:type %)) (re-find #"^FENCED:" (str (:error %)))) adds))
         final     (:value (last (filter #(and (:final? %) (= :ok (:type %))) ops)))
         complete? (and (some? final) (<= (count applied) final (+ (count applied) unknown)))]
-    {:valid?       (boolean (and (seq applied) (empty? disorders) (empty? late) complete?))
+    {:valid?       (cond
+                     (not (and (seq applied) (empty? disorders) (empty? late) complete?)) false
+                     (and (next applied) (pos? fenced))                                   true
+                     :else                                                                :unknown)
      :applied      (count applied)
      :unknown      unknown
-     :fenced       (count (filter #(and (= :fail (:type %)) (re-find #"^FENCED:" (str (:error %)))) adds))
+     :fenced       fenced
      :final        final
      :disorders    (take 8 disorders)
      :late-applied (take 8 (map :value late))}))

@@ -3,12 +3,17 @@
             [jepsen.apexkv.fencing :as fencing]))
 
 (defn- add [token wrote] {:f :add, :type :ok, :value {:token token, :wrote wrote}})
+(def ^:private fenced {:f :add, :type :fail, :late? true, :error "FENCED: the token is old"})
 (defn- valid? [final & ops]
   (:valid? (fencing/verdict (conj (vec ops) {:f :read, :type :ok, :final? true, :value final}))))
 
 (deftest holders-in-order-pass
-  (is (valid? 2 (add 9 2) (add 5 1)))
-  (is (valid? 3 (add 5 1) {:f :add, :type :info} (add 9 3))))
+  (is (true? (valid? 2 (add 9 2) fenced (add 5 1))))
+  (is (true? (valid? 3 (add 5 1) {:f :add, :type :info} fenced (add 9 3)))))
+
+(deftest too-few-operations-give-no-verdict
+  (is (= :unknown (valid? 1 (add 5 1) fenced)) "one holder")
+  (is (= :unknown (valid? 2 (add 5 1) (add 9 2))) "no write was refused"))
 
 (deftest each-fault-is-found
   (is (not (valid? 2 (add 5 1) (add 9 1))) "two holders")
