@@ -36,11 +36,12 @@ final class RestrictedAccessTest {
 
   private static void setUsers(MiniCluster cluster, UserTable table, int steps) {
     MiniServer leader = cluster.elect(0);
-    new MiniClient(cluster, leader, 1)
-        .send(
-            ClientCommand.SET_USERS,
-            new Payload().u64(leader.kernel.users().version()).raw(UserCodec.encode(table)));
+    new MiniClient(cluster, leader, 1).send(ClientCommand.SET_USERS, changeTo(table, leader));
     cluster.run(steps);
+  }
+
+  private static Payload changeTo(UserTable table, MiniServer leader) {
+    return new Payload().u64(leader.kernel.users().version()).raw(UserCodec.encode(table));
   }
 
   @ParameterizedTest
@@ -125,9 +126,7 @@ final class RestrictedAccessTest {
     MiniServer leader = Objects.requireNonNull(cluster.leader(0));
     MiniClient admin = new MiniClient(cluster, leader, connection);
     leader.kernel.identified(cluster.now, connection, new Principal(Principal.SERVER, 0, 0, false));
-    Payload change =
-        new Payload().u64(leader.kernel.users().version()).raw(UserCodec.encode(table));
-    assertEquals("OK", admin.ask(ClientCommand.SET_USERS, change));
+    assertEquals("OK", admin.ask(ClientCommand.SET_USERS, changeTo(table, leader)));
   }
 
   /** The log keeps an open table of an earlier term. */
