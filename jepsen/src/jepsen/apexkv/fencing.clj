@@ -5,7 +5,7 @@
 
 (defn verdict
   "No two holders wrote the same number, tokens grow with the numbers, no late write was applied, and the counter has every increment.
-  The result is :unknown if the run could not have shown a fault: that takes two holders and one refused write."
+  A run without an applied increment fails. The result is :unknown if only one was applied, or if no write got FENCED."
   [ops]
   (let [adds      (filter #(= :add (:f %)) ops)
         applied   (sort-by (comp :wrote :value) (filter #(= :ok (:type %)) adds))

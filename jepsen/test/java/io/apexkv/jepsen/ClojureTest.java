@@ -2,7 +2,7 @@ package io.apexkv.jepsen;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import clojure.java.api.Clojure;
 import clojure.lang.IFn;
@@ -96,9 +96,8 @@ class ClojureTest {
       Object counters =
           Clojure.var("clojure.core", "deref")
               .invoke(((Var) Clojure.var("clojure.test", "*report-counters*")).deref());
-      // A fixture can skip its test, and prints why.
-      assumeTrue(count(counters, "test") > 0, report::toString);
       assertEquals(0L, count(counters, "fail") + count(counters, "error"), report::toString);
+      assumeFalse(report.toString().startsWith("skipped:"), report::toString);
       assertTrue(count(counters, "pass") > 0, "it asserts nothing");
     } finally {
       Var.popThreadBindings();
