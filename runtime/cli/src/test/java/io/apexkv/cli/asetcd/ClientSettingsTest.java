@@ -222,14 +222,15 @@ class ClientSettingsTest {
     for (String path : List.of("/metrics", "/health", "/readyz", "/v3/kv/range", "/unknown")) {
       TlsTools.Result head = tools.run("curl -sS --noproxy * --max-time 20 --head " + url + path);
       assertEquals(0, head.code(), path + ": " + head.text());
-      assertTrue(head.text().startsWith("HTTP/" + version + " "), head.text());
+      String status = path.equals("/metrics") ? "200" : "";
+      assertTrue(head.text().startsWith("HTTP/" + version + " " + status), head.text());
     }
     String response = tools.curl(url + RANGE + "-H Expect:100-continue");
     assertTrue(response.matches("(?s)HTTP/\\S+ 100.*HTTP/\\S+ 200.*revision.*"), response);
   }
 
   @Test
-  void aCertificateWithoutACommonNameIsToldToLogIn() throws Exception {
+  void aCertificateWithoutACommonNameIsAnonymous() throws Exception {
     tools.issueWith("-days 2", "unnamed", "", "ca", BOTH);
     String url = "--cacert ca.crt --cert unnamed.crt --key unnamed.key https://" + client;
     start(
