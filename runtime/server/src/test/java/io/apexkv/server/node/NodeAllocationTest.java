@@ -33,6 +33,12 @@ class NodeAllocationTest {
   private static final int OPERATIONS = 10_000;
   private static final int PIPELINED = 50;
 
+  /**
+   * Periodic work allocates whatever the load: the check of free space, the superblock's checkpoint
+   * and the sweep of connections. On a busy machine, a round takes long enough for that to matter.
+   */
+  private static final int PERIODIC_BYTES_PER_NODE_AND_SECOND = 1400;
+
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @TempDir Path temporary;
@@ -71,9 +77,13 @@ class NodeAllocationTest {
         RedisSocket redis = new RedisSocket(port)) {
       client.put("k", "v");
       for (int round = 0; round < ROUNDS && leastBytes >= OPERATIONS; round++) {
+        long start = System.nanoTime();
         long before = allocatedBytes(servers);
         work.run(client, redis);
-        leastBytes = Math.min(leastBytes, allocatedBytes(servers) - before);
+        long bytes = allocatedBytes(servers) - before;
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+        long periodic = seconds * servers * PERIODIC_BYTES_PER_NODE_AND_SECOND;
+        leastBytes = Math.min(leastBytes, bytes - periodic);
       }
     }
 
