@@ -51,6 +51,7 @@ final class MvccModelTest {
   private static final int GRACE_MILLIS = 20;
   private static final int LEASE_MILLIS = 100;
   private static final int MAX_PUTS = 400;
+  private static final int MAX_PAGES = 200_000;
 
   enum Kind {
     PUT,
@@ -172,6 +173,7 @@ final class MvccModelTest {
     private int keyspace;
     private long index;
     private long nowMillis;
+    private long endedPages;
     private boolean areReadsStalled;
 
     Driver(Setup setup) {
@@ -505,7 +507,10 @@ final class MvccModelTest {
         State state = areReadsStalled ? State.WAIT : read.reader().resume(nowMillis);
         if (state == State.WAIT) {
           reads.add(read);
-        } else if (state == State.END) {
+          continue;
+        }
+        endedPages++;
+        if (state == State.END) {
           read.then().accept(Reply.copyOf(read.reader().answer()));
         } else {
           assertTrue(lsm.isCorrupt(), "only corruption fails a read");
@@ -520,7 +525,16 @@ final class MvccModelTest {
         count("0", "9", revision, 1);
       }
       watch("0", "9", oldest);
-      lsm.await(reads::isEmpty);
+      awaitReads();
+    }
+
+    /** Each page has its own deadline, because tiny limits split a read into hundreds. */
+    private void awaitReads() {
+      for (long last = endedPages + MAX_PAGES; !reads.isEmpty(); ) {
+        long before = endedPages;
+        assertTrue(before < last, "a read has a last page");
+        lsm.await(() -> endedPages > before);
+      }
     }
 
     void finish() {
