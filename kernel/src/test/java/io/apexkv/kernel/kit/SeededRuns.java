@@ -44,6 +44,12 @@ public final class SeededRuns {
     }
   }
 
+  /** Runs a test with one seed of its fuzzer. */
+  public void replay(long seed, Consumer<Random> test) {
+    hasProductionSizes = seed % 8 == 0;
+    test.accept(new Random(Mix.mix64(seed)));
+  }
+
   private void fuzz(Consumer<Random> test) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long endNanos = threads.getCurrentThreadCpuTime() + FUZZ_SECONDS * 1_000_000_000L;
@@ -52,9 +58,8 @@ public final class SeededRuns {
     System.out.println(name + " starts with -Dfuzz.seed=" + first);
     long seed = first;
     do {
-      hasProductionSizes = seed % 8 == 0;
       try {
-        test.accept(new Random(Mix.mix64(seed)));
+        replay(seed, test);
       } catch (Throwable failure) {
         throw new AssertionError(
             "replay with -Dtest=" + name + " -Dfuzz.seconds=0 -Dfuzz.seed=" + seed, failure);

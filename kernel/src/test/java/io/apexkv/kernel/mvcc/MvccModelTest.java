@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -99,18 +100,52 @@ final class MvccModelTest {
   @Example
   void fuzz() {
     SeededRuns runs = new SeededRuns();
-    runs.run(
-        1,
-        random -> {
-          Driver driver = new Driver(Setup.draw(runs, random));
-          int scale = runs.size(1, 10);
-          for (Action each : actions().generator(1000).next(random).value()) {
-            driver.run(
-                new Action(
-                    each.kind(), scale * each.first(), scale * each.count(), each.valueBytes()));
-          }
-          driver.finish();
-        });
+    runs.run(1, random -> runRandomActions(runs, random));
+  }
+
+  /** In this seed, tiny limits split a watch into hundreds of pages, and disk reads are slow. */
+  @Example
+  @Tag("long")
+  void aSlowReadInTinyPagesEnds() {
+    SeededRuns runs = new SeededRuns();
+    runs.replay(491771395190L, random -> runRandomActions(runs, random));
+  }
+
+  private void runRandomActions(SeededRuns runs, Random random) {
+    Driver driver = new Driver(Setup.draw(runs, random));
+    int scale = runs.size(1, 10);
+    for (Action each : actions().generator(1000).next(random).value()) {
+      driver.run(
+          new Action(each.kind(), scale * each.first(), scale * each.count(), each.valueBytes()));
+    }
+    driver.finish();
+  }
+
+  /** With a server's chunks and pages, read-ahead does not evict the blocks that it loaded. */
+  @Property
+  @Tag("long")
+  void aColdWatchReadsInProportionToItsResult(@ForAll("valueSizes") int valueBytes) {
+    int keys = 2000;
+    Driver driver = new Driver(new Setup(1, 4 << 20, 1 << 20, false, 20));
+    driver.pageBytes = () -> Knob.MVCC_PAGE_BYTES.defaultValue();
+    driver.run(new Action(Kind.PUT, 10, keys, valueBytes));
+    driver.run(new Action(Kind.PUT, 10, keys, valueBytes));
+    driver.lsm.snapshot();
+    driver.lsm.restart();
+    long before = driver.lsm.readBytes();
+
+    driver.watch("0", "9", 1);
+    driver.awaitReads();
+
+    long returned = 3L * keys * valueBytes; // the second put also has a previous value
+    long read = driver.lsm.readBytes() - before;
+    assertTrue(read > returned / 2, "the values are on disk");
+    assertTrue(read < 4 * returned, read + " bytes read for " + returned);
+  }
+
+  @Provide
+  Arbitrary<Integer> valueSizes() {
+    return Arbitraries.of(MAX_INLINE_BYTES, MAX_INLINE_BYTES + 1, PART_BYTES, PART_BYTES + 1);
   }
 
   @Property(tries = 100, seed = "1")
@@ -170,6 +205,7 @@ final class MvccModelTest {
     private final LsmFixture lsm;
     private MvccModel model = new MvccModel();
     private MvccStore store;
+    private IntSupplier pageBytes;
     private int keyspace;
     private long index;
     private long nowMillis;
@@ -178,6 +214,7 @@ final class MvccModelTest {
 
     Driver(Setup setup) {
       random = new Random(setup.seed());
+      pageBytes = () -> 1 << random.nextInt(6, 17);
       lsm = new LsmFixture(setup, this);
       store = new MvccStore(lsm.engine(), lsm.knobs());
       String create = clause(RevisionClause.CREATE, 0, 0, PART_BYTES, GRACE_MILLIS, "k", "", "");
@@ -494,7 +531,7 @@ final class MvccModelTest {
     }
 
     private void read(String clause, Consumer<Reply> then) {
-      MvccReader reader = store.newReader(1 << random.nextInt(6, 17));
+      MvccReader reader = store.newReader(pageBytes.getAsInt());
       ByteBuffer request = request(clause);
       reader.start(request, request.capacity());
       reads.add(new Read(reader, then));

@@ -12,6 +12,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.protocol.redis.RedisSocket;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -19,6 +20,8 @@ import java.lang.management.ThreadInfo;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,17 +63,44 @@ class NodeAllocationTest {
     requireNoAllocation(3, NodeAllocationTest::readAndWrite);
   }
 
+  /** One byte for each operation, and the whole allowance for periodic work. */
+  @Test
+  void aNodeJustOverTheLimitFails() throws Exception {
+    AtomicInteger planted = new AtomicInteger();
+    Round work =
+        (client, redis) -> {
+          long start = System.nanoTime();
+          do {
+            readAndWrite(client, redis);
+          } while (secondsSince(start) == 0);
+          // The round's last second may end during the put.
+          planted.set(OPERATIONS + (secondsSince(start) + 1) * PERIODIC_BYTES_PER_NODE_AND_SECOND);
+          client.put("k", "v");
+        };
+
+    long bytes = leastBytes(1, work, disk -> new AllocatingDisk(disk, planted));
+
+    assertTrue(bytes >= OPERATIONS, bytes + " bytes");
+    assertTrue(bytes < 2 * OPERATIONS, "the bug is not near the limit: " + bytes + " bytes");
+  }
+
   private interface Round {
-    void run(KeyValueClient binary, RedisSocket redis) throws IOException;
+    void run(KeyValueClient binary, RedisSocket redis) throws Exception;
+  }
+
+  private void requireNoAllocation(int servers, Round work) throws Exception {
+    long bytes = leastBytes(servers, work, UnaryOperator.identity());
+    assertTrue(bytes < OPERATIONS, bytes + " bytes for " + OPERATIONS + " operations");
   }
 
   /** The quietest round counts: tables that double now and then, and the compiler, are not warm. */
-  private void requireNoAllocation(int servers, Round work) throws Exception {
+  private long leastBytes(int servers, Round work, UnaryOperator<AsyncDisk> disks)
+      throws Exception {
     List<Member> members = RunningNode.members(servers);
 
     long leastBytes = Long.MAX_VALUE;
     for (int server = 1; server <= servers; server++) {
-      opened.add(RunningNode.start(settings(server, members)));
+      opened.add(new RunningNode(settings(server, members), disks));
     }
     int port = Address.parse(members.getFirst().address()).port();
     try (KeyValueClient client = KeyValueClient.await(port);
@@ -81,13 +111,15 @@ class NodeAllocationTest {
         long before = allocatedBytes(servers);
         work.run(client, redis);
         long bytes = allocatedBytes(servers) - before;
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
-        long periodic = seconds * servers * PERIODIC_BYTES_PER_NODE_AND_SECOND;
+        int periodic = secondsSince(start) * servers * PERIODIC_BYTES_PER_NODE_AND_SECOND;
         leastBytes = Math.min(leastBytes, bytes - periodic);
       }
     }
+    return leastBytes;
+  }
 
-    assertTrue(leastBytes < OPERATIONS, leastBytes + " bytes for " + OPERATIONS + " operations");
+  private static int secondsSince(long startNanos) {
+    return (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
   }
 
   private NodeSettings settings(int node, List<Member> members) throws Exception {
