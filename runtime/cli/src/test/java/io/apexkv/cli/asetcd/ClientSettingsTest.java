@@ -219,11 +219,14 @@ class ClientSettingsTest {
   void headAndExpectContinueWorkInBothProtocols(String version) throws Exception {
     String url = "--http" + version + " --cacert ca.crt https://" + client;
     start("--listen-client-urls https://" + client + FILES, url + RANGE);
-    for (String path : List.of("/metrics", "/health", "/readyz", "/v3/kv/range", "/unknown")) {
+    Map<String, Integer> statuses =
+        Map.of(
+            "/metrics", 200, "/health", 200, "/readyz", 200, "/v3/kv/range", 405, "/unknown", 404);
+    for (String path : statuses.keySet()) {
       TlsTools.Result head = tools.run("curl -sS --noproxy * --max-time 20 --head " + url + path);
       assertEquals(0, head.code(), path + ": " + head.text());
-      String status = path.equals("/metrics") ? "200" : "";
-      assertTrue(head.text().startsWith("HTTP/" + version + " " + status), head.text());
+      String statusLine = "HTTP/" + version + " " + statuses.get(path);
+      assertTrue(head.text().startsWith(statusLine), path + ": " + head.text());
     }
     String response = tools.curl(url + RANGE + "-H Expect:100-continue");
     assertTrue(response.matches("(?s)HTTP/\\S+ 100.*HTTP/\\S+ 200.*revision.*"), response);
