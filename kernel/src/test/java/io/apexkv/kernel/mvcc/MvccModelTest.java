@@ -52,6 +52,8 @@ final class MvccModelTest {
   private static final int GRACE_MILLIS = 20;
   private static final int LEASE_MILLIS = 100;
   private static final int MAX_PUTS = 400;
+
+  /** A page may have one row, and the largest runs read tens of thousands. */
   private static final int MAX_PAGES = 200_000;
 
   enum Kind {
@@ -108,10 +110,15 @@ final class MvccModelTest {
   @Tag("long")
   void aSlowReadInTinyPagesEnds() {
     SeededRuns runs = new SeededRuns();
-    runs.replay(491771395190L, random -> runRandomActions(runs, random));
+    runs.replay(
+        491771395190L,
+        random -> {
+          long steps = runRandomActions(runs, random).longestReadSteps;
+          assertTrue(steps > 200_000, "the seed has no slow read any more; choose another");
+        });
   }
 
-  private void runRandomActions(SeededRuns runs, Random random) {
+  private Driver runRandomActions(SeededRuns runs, Random random) {
     Driver driver = new Driver(Setup.draw(runs, random));
     int scale = runs.size(1, 10);
     for (Action each : actions().generator(1000).next(random).value()) {
@@ -119,6 +126,7 @@ final class MvccModelTest {
           new Action(each.kind(), scale * each.first(), scale * each.count(), each.valueBytes()));
     }
     driver.finish();
+    return driver;
   }
 
   /** With a server's chunks and pages, read-ahead does not evict the blocks that it loaded. */
@@ -210,6 +218,8 @@ final class MvccModelTest {
     private long index;
     private long nowMillis;
     private long endedPages;
+    private long steps;
+    private long longestReadSteps;
     private boolean areReadsStalled;
 
     Driver(Setup setup) {
@@ -539,6 +549,7 @@ final class MvccModelTest {
 
     @Override
     public void step() {
+      steps++;
       for (int left = reads.size(); left > 0; left--) {
         Read read = reads.remove();
         State state = areReadsStalled ? State.WAIT : read.reader().resume(nowMillis);
@@ -567,11 +578,13 @@ final class MvccModelTest {
 
     /** Each page has its own deadline, because tiny limits split a read into hundreds. */
     private void awaitReads() {
+      long firstStep = steps;
       for (long last = endedPages + MAX_PAGES; !reads.isEmpty(); ) {
         long before = endedPages;
         assertTrue(before < last, "a read has a last page");
         lsm.await(() -> endedPages > before);
       }
+      longestReadSteps = Math.max(longestReadSteps, steps - firstStep);
     }
 
     void finish() {

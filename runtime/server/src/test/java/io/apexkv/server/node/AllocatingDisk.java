@@ -11,7 +11,7 @@ final class AllocatingDisk extends ForwardsToDisk implements AsyncDisk {
   private final AsyncDisk disk;
   private final AtomicInteger pendingBytes;
 
-  @SuppressWarnings("unused") // keeps the compiler from removing the allocation
+  @SuppressWarnings("unused") // keeps the JIT compiler from removing the allocation
   private volatile Object garbage = "";
 
   AllocatingDisk(AsyncDisk disk, AtomicInteger pendingBytes) {

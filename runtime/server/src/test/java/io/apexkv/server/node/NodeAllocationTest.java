@@ -2,6 +2,7 @@ package io.apexkv.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -37,8 +38,9 @@ class NodeAllocationTest {
   private static final int PIPELINED = 50;
 
   /**
-   * Periodic work allocates whatever the load: the check of free space, the superblock's checkpoint
-   * and the sweep of connections. On a busy machine, a round takes long enough for that to matter.
+   * Periodic work allocates regardless of the load: the check of free space, the superblock's
+   * checkpoint and the sweep of connections. On a busy machine, a round takes long enough for that
+   * to matter.
    */
   private static final int PERIODIC_BYTES_PER_NODE_AND_SECOND = 1400;
 
@@ -70,18 +72,19 @@ class NodeAllocationTest {
     Round work =
         (client, redis) -> {
           long start = System.nanoTime();
-          do {
-            readAndWrite(client, redis);
-          } while (secondsSince(start) == 0);
-          // The round's last second may end during the put.
-          planted.set(OPERATIONS + (secondsSince(start) + 1) * PERIODIC_BYTES_PER_NODE_AND_SECOND);
+          readAndWrite(client, redis);
+          Thread.sleep(1000); // a shorter round has no allowance
+          // Literals, so that a looser limit fails this test. A second may end during the put.
+          planted.set(10_000 + 1400 * (secondsSince(start) + 1));
           client.put("k", "v");
         };
 
-    long bytes = leastBytes(1, work, disk -> new AllocatingDisk(disk, planted));
+    AssertionError failure =
+        assertThrows(
+            AssertionError.class,
+            () -> requireNoAllocation(1, work, disk -> new AllocatingDisk(disk, planted)));
 
-    assertTrue(bytes >= OPERATIONS, bytes + " bytes");
-    assertTrue(bytes < 2 * OPERATIONS, "the bug is not near the limit: " + bytes + " bytes");
+    assertTrue(failure.getMessage().contains(" bytes for "), failure.getMessage());
   }
 
   private interface Round {
@@ -89,12 +92,11 @@ class NodeAllocationTest {
   }
 
   private void requireNoAllocation(int servers, Round work) throws Exception {
-    long bytes = leastBytes(servers, work, UnaryOperator.identity());
-    assertTrue(bytes < OPERATIONS, bytes + " bytes for " + OPERATIONS + " operations");
+    requireNoAllocation(servers, work, UnaryOperator.identity());
   }
 
   /** The quietest round counts: tables that double now and then, and the compiler, are not warm. */
-  private long leastBytes(int servers, Round work, UnaryOperator<AsyncDisk> disks)
+  private void requireNoAllocation(int servers, Round work, UnaryOperator<AsyncDisk> disks)
       throws Exception {
     List<Member> members = RunningNode.members(servers);
 
@@ -115,7 +117,8 @@ class NodeAllocationTest {
         leastBytes = Math.min(leastBytes, bytes - periodic);
       }
     }
-    return leastBytes;
+
+    assertTrue(leastBytes < OPERATIONS, leastBytes + " bytes for " + OPERATIONS + " operations");
   }
 
   private static int secondsSince(long startNanos) {
