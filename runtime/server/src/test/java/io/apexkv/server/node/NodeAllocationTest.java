@@ -84,7 +84,7 @@ class NodeAllocationTest {
             AssertionError.class,
             () -> requireNoAllocation(1, work, disk -> new AllocatingDisk(disk, planted)));
 
-    assertTrue(failure.getMessage().contains(" bytes for "), failure.getMessage());
+    assertTrue(failure.toString().contains(" bytes for "), failure.toString());
   }
 
   private interface Round {
