@@ -53,7 +53,7 @@ final class MvccModelTest {
   private static final int LEASE_MILLIS = 100;
   private static final int MAX_PUTS = 400;
 
-  /** A page may have one row, and the largest runs read tens of thousands. */
+  /** A page may have only one row, and some runs read over 12,000 keys several times. */
   private static final int MAX_PAGES = 200_000;
 
   enum Kind {
@@ -129,7 +129,7 @@ final class MvccModelTest {
     return driver;
   }
 
-  /** With a server's chunks and pages, read-ahead does not evict the blocks that it loaded. */
+  /** With a server's chunks and pages. With tiny ones, read-ahead multiplies the disk reads. */
   @Property
   @Tag("long")
   void aColdWatchReadsInProportionToItsResult(@ForAll("valueSizes") int valueBytes) {
@@ -218,7 +218,6 @@ final class MvccModelTest {
     private long index;
     private long nowMillis;
     private long endedPages;
-    private long steps;
     private long longestReadSteps;
     private boolean areReadsStalled;
 
@@ -549,7 +548,6 @@ final class MvccModelTest {
 
     @Override
     public void step() {
-      steps++;
       for (int left = reads.size(); left > 0; left--) {
         Read read = reads.remove();
         State state = areReadsStalled ? State.WAIT : read.reader().resume(nowMillis);
@@ -578,13 +576,13 @@ final class MvccModelTest {
 
     /** Each page has its own deadline, because tiny limits split a read into hundreds. */
     private void awaitReads() {
-      long firstStep = steps;
+      long firstStep = lsm.steps();
       for (long last = endedPages + MAX_PAGES; !reads.isEmpty(); ) {
         long before = endedPages;
         assertTrue(before < last, "a read has a last page");
         lsm.await(() -> endedPages > before);
       }
-      longestReadSteps = Math.max(longestReadSteps, steps - firstStep);
+      longestReadSteps = Math.max(longestReadSteps, lsm.steps() - firstStep);
     }
 
     void finish() {

@@ -293,6 +293,10 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
     }
   }
 
+  public long steps() {
+    return steps;
+  }
+
   public void idle(int count) {
     for (int i = 0; i < count; i++) {
       step();

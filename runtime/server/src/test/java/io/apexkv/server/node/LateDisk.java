@@ -4,7 +4,6 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.contract.DiskUnderTest.Completion;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.DiskBench;
-import io.apexkv.server.disk.ForwardsToDisk;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Semaphore;
@@ -12,15 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A disk that does its work and keeps the completions of durable writes back while told to. */
-final class LateDisk extends ForwardsToDisk implements AsyncDisk {
+final class LateDisk extends ForwardingDisk {
 
-  private final AsyncDisk disk;
   private final Queue<Completion> kept = new ArrayDeque<>();
   private final Semaphore keptCompletions = new Semaphore(0);
   private volatile boolean late;
 
   LateDisk(AsyncDisk disk) {
-    this.disk = disk;
+    super(disk);
   }
 
   void late(boolean keepBack) {
@@ -36,14 +34,14 @@ final class LateDisk extends ForwardsToDisk implements AsyncDisk {
 
   @Override
   public boolean hasCompletions() {
-    return disk.hasCompletions() || (!late && !kept.isEmpty());
+    return super.hasCompletions() || (!late && !kept.isEmpty());
   }
 
   @Override
   public void complete(Inputs kernel, long nowNanos) {
     Consumer<Completion> tell =
         one -> kernel.diskDone(nowNanos, one.ticket(), one.status(), one.buffer(), one.length());
-    disk.complete(
+    super.complete(
         DiskBench.taking(
             one -> {
               if (late) {
@@ -59,24 +57,9 @@ final class LateDisk extends ForwardsToDisk implements AsyncDisk {
     }
   }
 
-  @Override
-  protected AsyncDisk disk() {
-    return disk;
-  }
-
-  @Override
-  public void begin() {
-    disk.begin();
-  }
-
-  @Override
-  public void close() {
-    disk.close();
-  }
-
   /** One that is late at the stop says so as one that hangs. */
   @Override
   public boolean mayStillWrite() {
-    return late || disk.mayStillWrite();
+    return late || super.mayStillWrite();
   }
 }
