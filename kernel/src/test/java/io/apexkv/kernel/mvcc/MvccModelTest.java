@@ -129,7 +129,7 @@ final class MvccModelTest {
     return driver;
   }
 
-  /** With a server's chunks and pages. With tiny ones, read-ahead multiplies the disk reads. */
+  /** Uses a server's chunk and page sizes, because tiny ones multiply the disk reads. */
   @Property
   @Tag("long")
   void aColdWatchReadsInProportionToItsResult(@ForAll("valueSizes") int valueBytes) {

@@ -4,7 +4,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.ForwardsToDisk;
 
-/** Forwards to a node's disk. A subclass overrides what it changes. */
+/** Forwards all of {@link AsyncDisk} to one disk. A subclass overrides what it changes. */
 abstract class ForwardingDisk extends ForwardsToDisk implements AsyncDisk {
 
   private final AsyncDisk disk;

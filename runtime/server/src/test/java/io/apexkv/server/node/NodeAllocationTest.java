@@ -74,7 +74,8 @@ class NodeAllocationTest {
           long start = System.nanoTime();
           readAndWrite(client, redis);
           Thread.sleep(1000); // a shorter round has no allowance
-          // Literals, so that the bug does not grow with the limit. A second may end in the put.
+          // Literals, so that the planted bug does not grow with the limit.
+          // A second may end during the put.
           planted.set(10_000 + 1400 * (secondsSince(start) + 1));
           client.put("k", "v");
         };
