@@ -155,7 +155,7 @@ public final class BackupCommand extends ClusterCommand {
         ProgressLine progress = new ProgressLine(screen)) {
       ClusterMap known = sources.retry("reach a leader of group 1", sources::map);
       ClusterMap map = withoutKeyspaces ? ClusterMap.UNKNOWN : known;
-      KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, map, timeout, progress);
+      KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, sources, map, timeout, progress);
       ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());
       if (maxPauseMillis == 0 && known.policy().crossPartitionTransactions()) {
         throw new UserMistake(

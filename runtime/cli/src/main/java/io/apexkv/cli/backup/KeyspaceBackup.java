@@ -1,16 +1,17 @@
 package io.apexkv.cli.backup;
 
 import io.apexkv.admin.NodeConnector;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.backup.BackupSources.SourceFailed;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.KeyValue;
-import io.apexkv.console.shell.Deadline;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.backup.KeyspaceWriter;
@@ -30,14 +31,21 @@ final class KeyspaceBackup {
   private static final int KEYS_BETWEEN_REPORTS = 512;
 
   private final Reachable nodes;
+  private final BackupSources sources;
   private final ClusterMap map;
   private final Duration timeout;
   private final ProgressLine progress;
   private final List<String> problems = new ArrayList<>();
 
   /** Saves the keyspaces of a map, if the cluster's level allows scans. */
-  KeyspaceBackup(Reachable nodes, ClusterMap map, Duration timeout, ProgressLine progress) {
+  KeyspaceBackup(
+      Reachable nodes,
+      BackupSources sources,
+      ClusterMap map,
+      Duration timeout,
+      ProgressLine progress) {
     this.nodes = nodes;
+    this.sources = sources;
     this.map = map;
     this.timeout = timeout;
     this.progress = progress;
@@ -108,8 +116,8 @@ final class KeyspaceBackup {
       problems.add(
           "Keyspace "
               + name
-              + " was dropped, or no node answered after its scan. If it was created again, the"
-              + " file may also have keys of the new keyspace.");
+              + " was dropped, or the cluster had no quorum after its scan. If it was created"
+              + " again, the file may also have keys of the new keyspace.");
       return MissingWrites.KEYS;
     }
     if (doubt != null) {
@@ -119,18 +127,22 @@ final class KeyspaceBackup {
   }
 
   /**
-   * Whether a node confirms that the keyspace is not dropped. A scan addresses it by name, and so
-   * would continue in a new keyspace of that name.
+   * Whether the cluster confirms that the keyspace is not dropped. A scan addresses it by name, and
+   * so would continue in a new keyspace of that name. An isolated node may have missed the drop.
    */
   private boolean stillExists(Keyspace keyspace) throws IOException {
-    Deadline deadline = Deadline.after(timeout);
-    do {
-      ClusterView view = nodes.view();
-      ClusterMap newest = view == null ? null : view.map();
-      if (newest != null && newest.keyspaces().highest() >= keyspace.id()) {
-        return !newest.keyspaces().isDropped(keyspace.id());
-      }
-    } while (deadline.pause(Reachable.RETRY_TIME));
-    return false;
+    try {
+      return sources.retry(
+          "read the cluster map",
+          () -> {
+            KeyspaceTable newest = sources.map().keyspaces();
+            if (newest.highest() < keyspace.id()) {
+              throw new SourceFailed("its map is older than the keyspace");
+            }
+            return !newest.isDropped(keyspace.id());
+          });
+    } catch (UserMistake noQuorum) {
+      return false; // the rest of the backup is still worth having
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.apexkv.admin.MapClient;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
+import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
@@ -13,6 +14,7 @@ import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.Opened;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +35,14 @@ class KeyspaceBackupTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final MapChange CREATE =
       new MapChange.CreateKeyspace(new KeyspaceSettings("carts", 1, 1, 1, false, 60_000));
+  private static final String UNCONFIRMED =
+      "Keyspace carts was dropped, or the cluster had no quorum after its scan. If it was created"
+          + " again, the file may also have keys of the new keyspace.";
+
+  private final PrintWriter silent = new PrintWriter(Writer.nullWriter());
+
+  @AutoClose
+  private final ProgressLine progress = new ProgressLine(new Screen(silent, silent, false, false));
 
   @TempDir Path directory;
 
@@ -50,20 +61,47 @@ class KeyspaceBackupTest {
 
       admin.change(new MapChange.DropKeyspace(before.keyspaces().rows().getFirst().id()));
       admin.change(CREATE);
-      assertEquals(
-          List.of(
-              "Keyspace carts was dropped, or no node answered after its scan. If it was created"
-                  + " again, the file may also have keys of the new keyspace."),
-          problems(sources, addresses, before));
+      assertEquals(List.of(UNCONFIRMED), problems(sources, addresses, before));
+    }
+  }
+
+  /** The node can serve the whole scan, but can't know what the others have dropped meanwhile. */
+  @Test
+  void anIsolatedNodeDoesNotConfirmAKeyspace() throws Exception {
+    List<Member> members = RunningNode.members(3);
+    List<String> addresses = members.stream().map(Member::address).toList();
+    List<String> first = addresses.subList(0, 1);
+    try (Opened nodes = new Opened();
+        BackupSources sources = new BackupSources(addresses, LONG);
+        BackupSources isolated = new BackupSources(first, Duration.ofSeconds(1));
+        BackupWriter file = new BackupWriter(directory.resolve("backup"))) {
+      for (int id = 1; id <= 3; id++) {
+        nodes.add(
+            RunningNode.start(
+                RunningNode.formatted(directory.resolve("node" + id), id, members, 1)));
+      }
+      MapClient maps = new MapClient(first, LONG);
+      maps.await("rise", map -> map.allows(FeatureGate.QUORUM_SCANS));
+      maps.change(
+          new MapChange.CreateKeyspace(new KeyspaceSettings("carts", 3, 1, 3, false, 60_000)));
+      ClusterMap map = maps.await("see it", each -> each.keyspaces().named("carts") != null);
+      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, 0, false);
+      nodes.closeNewest();
+      nodes.closeNewest();
+
+      KeyspaceBackup keyspaces =
+          new KeyspaceBackup(Reachable.at(first), isolated, map, LONG, progress);
+      keyspaces.run(file, Instant.now());
+
+      assertEquals(List.of(UNCONFIRMED), keyspaces.problems());
     }
   }
 
   private List<String> problems(BackupSources sources, List<String> addresses, ClusterMap map)
       throws IOException {
-    PrintWriter silent = new PrintWriter(Writer.nullWriter());
-    try (BackupWriter file = new BackupWriter(directory.resolve("backup"));
-        ProgressLine progress = new ProgressLine(new Screen(silent, silent, false, false))) {
-      KeyspaceBackup keyspaces = new KeyspaceBackup(Reachable.at(addresses), map, LONG, progress);
+    try (BackupWriter file = new BackupWriter(directory.resolve("backup"))) {
+      KeyspaceBackup keyspaces =
+          new KeyspaceBackup(Reachable.at(addresses), sources, map, LONG, progress);
       new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, 0, false);
       keyspaces.run(file, Instant.now());
       return keyspaces.problems();
