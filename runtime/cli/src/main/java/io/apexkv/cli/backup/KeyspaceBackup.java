@@ -9,6 +9,7 @@ import io.apexkv.client.core.KeyValue;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceTable;
@@ -86,6 +87,7 @@ final class KeyspaceBackup {
         writer.endKeyspace(keyspace.settings(), save(keyspace, client, writer));
       }
     }
+    checkForDrops(writer);
     writer.end(began);
   }
 
@@ -112,14 +114,6 @@ final class KeyspaceBackup {
               .formatted(name, Amounts.count(keys, "key"), failed.getMessage()));
       return MissingWrites.KEYS;
     }
-    if (!stillExists(keyspace)) {
-      problems.add(
-          "Keyspace "
-              + name
-              + " was dropped, or the cluster had no quorum after its scan. If it was created"
-              + " again, the file may also have keys of the new keyspace.");
-      return MissingWrites.KEYS;
-    }
     if (doubt != null) {
       problems.add("Keyspace " + name + " may lack sloppy writes: " + doubt + ".");
     }
@@ -127,22 +121,44 @@ final class KeyspaceBackup {
   }
 
   /**
-   * Whether the cluster confirms that the keyspace is not dropped. A scan addresses it by name, and
-   * so would continue in a new keyspace of that name. An isolated node may have missed the drop.
+   * A scan addresses its keyspace by name, and so would continue in a new keyspace of that name.
+   * One check serves all keyspaces, because it waits for each silent node.
    */
-  private boolean stillExists(Keyspace keyspace) throws IOException {
+  private void checkForDrops(KeyspaceWriter writer) throws IOException {
+    KeyspaceTable newest = newestKeyspaces();
+    if (newest == null) {
+      problems.add(
+          "After the scans, no quorum confirmed that the keyspaces still exist. If one was dropped"
+              + " and created again, the file may also have keys of the new keyspace.");
+      keyspaces().forEach(keyspace -> writer.markIncomplete(keyspace.name()));
+      return;
+    }
+    for (Keyspace keyspace : keyspaces()) {
+      if (newest.isDropped(keyspace.id())) {
+        problems.add(
+            "Keyspace "
+                + keyspace.name()
+                + " was dropped during the backup. If it was created again, the file may also have"
+                + " keys of the new keyspace.");
+        writer.markIncomplete(keyspace.name());
+      }
+    }
+  }
+
+  /** Null without a quorum, because an isolated node may have missed a drop. */
+  private @Nullable KeyspaceTable newestKeyspaces() throws IOException {
     try {
       return sources.retry(
           "read the cluster map",
           () -> {
             KeyspaceTable newest = sources.map().keyspaces();
-            if (newest.highest() < keyspace.id()) {
-              throw new SourceFailed("its map is older than the keyspace");
+            if (newest.highest() < map.keyspaces().highest()) {
+              throw new SourceFailed("its map is older than the backup's");
             }
-            return !newest.isDropped(keyspace.id());
+            return newest;
           });
     } catch (UserMistake noQuorum) {
-      return false; // the rest of the backup is still worth having
+      return null; // the rest of the backup is still worth having
     }
   }
 }

@@ -11,7 +11,9 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
+import io.apexkv.server.backup.SavedKeyspace.MissingWrites;
 import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.Opened;
@@ -19,6 +21,7 @@ import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,9 +38,6 @@ class KeyspaceBackupTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final MapChange CREATE =
       new MapChange.CreateKeyspace(new KeyspaceSettings("carts", 1, 1, 1, false, 60_000));
-  private static final String UNCONFIRMED =
-      "Keyspace carts was dropped, or the cluster had no quorum after its scan. If it was created"
-          + " again, the file may also have keys of the new keyspace.";
 
   private final PrintWriter silent = new PrintWriter(Writer.nullWriter());
 
@@ -58,10 +58,17 @@ class KeyspaceBackupTest {
       admin.change(CREATE);
       ClusterMap before = sources.retry("read the map", sources::map);
       assertEquals(List.of(), problems(sources, addresses, before));
+      assertEquals(MissingWrites.NOTHING, missingInFile());
+      Files.delete(file());
 
       admin.change(new MapChange.DropKeyspace(before.keyspaces().rows().getFirst().id()));
       admin.change(CREATE);
-      assertEquals(List.of(UNCONFIRMED), problems(sources, addresses, before));
+      assertEquals(
+          List.of(
+              "Keyspace carts was dropped during the backup. If it was created again, the file may"
+                  + " also have keys of the new keyspace."),
+          problems(sources, addresses, before));
+      assertEquals(MissingWrites.KEYS, missingInFile());
     }
   }
 
@@ -74,7 +81,7 @@ class KeyspaceBackupTest {
     try (Opened nodes = new Opened();
         BackupSources sources = new BackupSources(addresses, LONG);
         BackupSources isolated = new BackupSources(first, Duration.ofSeconds(1));
-        BackupWriter file = new BackupWriter(directory.resolve("backup"))) {
+        BackupWriter file = new BackupWriter(file())) {
       for (int id = 1; id <= 3; id++) {
         nodes.add(
             RunningNode.start(
@@ -92,19 +99,36 @@ class KeyspaceBackupTest {
       KeyspaceBackup keyspaces =
           new KeyspaceBackup(Reachable.at(first), isolated, map, LONG, progress);
       keyspaces.run(file, Instant.now());
+      file.commit();
 
-      assertEquals(List.of(UNCONFIRMED), keyspaces.problems());
+      assertEquals(
+          List.of(
+              "After the scans, no quorum confirmed that the keyspaces still exist. If one was"
+                  + " dropped and created again, the file may also have keys of the new keyspace."),
+          keyspaces.problems());
+      assertEquals(MissingWrites.KEYS, missingInFile());
     }
   }
 
   private List<String> problems(BackupSources sources, List<String> addresses, ClusterMap map)
       throws IOException {
-    try (BackupWriter file = new BackupWriter(directory.resolve("backup"))) {
+    try (BackupWriter file = new BackupWriter(file())) {
       KeyspaceBackup keyspaces =
           new KeyspaceBackup(Reachable.at(addresses), sources, map, LONG, progress);
       new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, 0, false);
       keyspaces.run(file, Instant.now());
+      file.commit();
       return keyspaces.problems();
     }
+  }
+
+  private MissingWrites missingInFile() throws Exception {
+    try (BackupFile backup = BackupFile.open(file())) {
+      return backup.keyspaces().getFirst().missing();
+    }
+  }
+
+  private Path file() {
+    return directory.resolve("backup");
   }
 }

@@ -38,6 +38,15 @@ public final class KeyspaceWriter {
     keys = 0;
   }
 
+  /** Records that a keyspace that has ended may lack any key. */
+  public void markIncomplete(String name) {
+    saved.replaceAll(
+        each ->
+            each.settings().name().equals(name)
+                ? new SavedKeyspace(each.settings(), each.keys(), SavedKeyspace.MissingWrites.KEYS)
+                : each);
+  }
+
   /** Finishes the snapshot, after all keyspaces that the backup's header counts. */
   public void end(Instant began) throws IOException {
     long first = SnapshotHeaderBuilder.FIRST;
