@@ -42,7 +42,8 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:The file is complete and on disk.",
       "1:The backup failed.",
-      "2:The file is on disk, but may lack or mix data of a quorum keyspace.",
+      "2:The file is on disk, but may lack data of a quorum keyspace, or contain keys of a"
+          + " recreated one.",
       "3:No node is reachable.",
       ExitCodes.WRONG_USE_TEXT
     },

@@ -121,15 +121,18 @@ final class KeyspaceBackup {
   }
 
   /**
-   * A scan addresses its keyspace by name, and so would continue in a new keyspace of that name.
-   * One check serves all keyspaces, because it waits for each silent node.
+   * Marks the keyspaces that were dropped during the backup. A scan addresses its keyspace by name,
+   * and so would continue in a new keyspace of that name. One check serves all keyspaces, because
+   * reading the map waits for silent nodes.
    */
   private void checkForDrops(KeyspaceWriter writer) throws IOException {
+    progress.showTimed("checking for dropped keyspaces");
     KeyspaceTable newest = newestKeyspaces();
     if (newest == null) {
       problems.add(
-          "After the scans, no quorum confirmed that the keyspaces still exist. If one was dropped"
-              + " and created again, the file may also have keys of the new keyspace.");
+          "After the scans, the cluster did not confirm that the keyspaces still exist. If a"
+              + " keyspace was dropped and created again, the file may also have keys of the new"
+              + " keyspace.");
       keyspaces().forEach(keyspace -> writer.markIncomplete(keyspace.name()));
       return;
     }
@@ -145,7 +148,7 @@ final class KeyspaceBackup {
     }
   }
 
-  /** Null without a quorum, because an isolated node may have missed a drop. */
+  /** Null if no node with a Raft quorum answers. An isolated node may have missed a drop. */
   private @Nullable KeyspaceTable newestKeyspaces() throws IOException {
     try {
       return sources.retry(
@@ -157,7 +160,7 @@ final class KeyspaceBackup {
             }
             return newest;
           });
-    } catch (UserMistake noQuorum) {
+    } catch (UserMistake unconfirmed) {
       return null; // the rest of the backup is still worth having
     }
   }

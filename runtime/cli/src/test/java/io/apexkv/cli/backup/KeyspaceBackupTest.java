@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.admin.MapClient;
 import io.apexkv.cli.status.Reachable;
+import io.apexkv.client.ApexClient;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.FeatureGate;
@@ -91,7 +93,12 @@ class KeyspaceBackupTest {
       maps.await("rise", map -> map.allows(FeatureGate.QUORUM_SCANS));
       maps.change(
           new MapChange.CreateKeyspace(new KeyspaceSettings("carts", 3, 1, 3, false, 60_000)));
-      ClusterMap map = maps.await("see it", each -> each.keyspaces().named("carts") != null);
+      ClusterMap map =
+          maps.await(
+              "place it", each -> each.keyspaces().rows().stream().anyMatch(Keyspace::isPlaced));
+      try (ApexClient client = ApexClient.connect(first.getFirst())) {
+        client.keyspace("carts").put("k", "v"); // with W = 3, every copy now serves
+      }
       new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, 0, false);
       nodes.closeNewest();
       nodes.closeNewest();
@@ -103,8 +110,9 @@ class KeyspaceBackupTest {
 
       assertEquals(
           List.of(
-              "After the scans, no quorum confirmed that the keyspaces still exist. If one was"
-                  + " dropped and created again, the file may also have keys of the new keyspace."),
+              "After the scans, the cluster did not confirm that the keyspaces still exist. If a"
+                  + " keyspace was dropped and created again, the file may also have keys of the"
+                  + " new keyspace."),
           keyspaces.problems());
       assertEquals(MissingWrites.KEYS, missingInFile());
     }

@@ -38,7 +38,7 @@ public final class KeyspaceWriter {
     keys = 0;
   }
 
-  /** Records that a keyspace that has ended may lack any key. */
+  /** Marks a saved keyspace as possibly incomplete. Call it before {@link #end}. */
   public void markIncomplete(String name) {
     saved.replaceAll(
         each ->

@@ -21,7 +21,7 @@ public record SavedKeyspace(KeyspaceSettings settings, long keys, MissingWrites 
     NOTHING,
     /** Writes that may still have been undelivered hints. */
     SLOPPY_WRITES,
-    /** Any writes, because the scan ended early or the keyspace was dropped. */
+    /** Any writes, because the scan ended early or the keyspace may have been dropped. */
     KEYS
   }
 
