@@ -6,9 +6,8 @@ import io.apexkv.kernel.wire.ClusterLevel;
  * A node's settings for backward compatibility with earlier releases.
  *
  * @param heldLevel the maximum cluster level, so that servers can still be downgraded
- * @param oldClients whether the node serves clients that read only version 1 of DESCRIPTION
  */
-public record Compatibility(int heldLevel, boolean oldClients) {
+public record Compatibility(int heldLevel) {
 
   /**
    * The level of this program. Level 3 is released and frozen. Add 1 to a released level when
@@ -18,8 +17,8 @@ public record Compatibility(int heldLevel, boolean oldClients) {
    */
   public static final int PROGRAM_LEVEL = ClusterLevel.FOUR;
 
-  /** No cap on the cluster level, and no support for old clients. */
-  public static final Compatibility DEFAULT = new Compatibility(Integer.MAX_VALUE, false);
+  /** No cap on the cluster level. */
+  public static final Compatibility DEFAULT = new Compatibility(Integer.MAX_VALUE);
 
   public Compatibility {
     if (heldLevel < 0) {

@@ -85,7 +85,7 @@ final class Server extends DiskHost implements Closeable {
         "a temporary directory",
         false,
         // One partition needs no map, so group 0 does not begin.
-        settings.groups() == 1 ? new Compatibility(0, false) : Compatibility.DEFAULT);
+        settings.groups() == 1 ? new Compatibility(0) : Compatibility.DEFAULT);
   }
 
   /**

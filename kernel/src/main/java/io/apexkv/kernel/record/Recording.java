@@ -46,7 +46,6 @@ public final class Recording {
 
   private static final int JOINED = 1;
   private static final int GOSSIP = 2;
-  private static final int OLD_CLIENTS = 4;
   private static final int SCRUBS = 8;
   private static final int SPILLS = 16;
   private static final int LEASES = 32;
@@ -65,7 +64,7 @@ public final class Recording {
     flags |= config.spilling().equals(MemtableFlushPolicy.NEVER) ? 0 : SPILLS;
     List<Knob> lowered = lowered(config.knobs());
     flags |= lowered.isEmpty() ? 0 : KNOBS;
-    head.put((byte) (flags | (config.compatibility().oldClients() ? OLD_CLIENTS : 0)));
+    head.put((byte) flags);
     head.put((byte) config.durability().ordinal()).putLong(seed);
     head.putInt(config.memory().chunkBytes()).putInt(config.memory().available());
     head.putLong(config.cluster().high()).putLong(config.cluster().low()).putInt(config.node());
@@ -140,8 +139,7 @@ public final class Recording {
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
     int flags =
-        versionAndMode >> Byte.SIZE
-            & (JOINED | GOSSIP | OLD_CLIENTS | SCRUBS | SPILLS | LEASES | KNOBS);
+        versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | SCRUBS | SPILLS | LEASES | KNOBS);
     DurabilityMode durability = durability(versionAndMode & 0xFFFF & ~(flags << Byte.SIZE));
     boolean joined = (flags & JOINED) != 0;
     long seed = source.u64();
@@ -185,7 +183,7 @@ public final class Recording {
             .sessionMillis(source.u64())
             .build();
     String diskMode = string(source);
-    Compatibility compatibility = new Compatibility(source.u32(), (flags & OLD_CLIENTS) != 0);
+    Compatibility compatibility = new Compatibility(source.u32());
     return new Head(
         new Config(
             cluster,

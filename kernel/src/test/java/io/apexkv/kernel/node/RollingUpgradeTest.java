@@ -62,7 +62,7 @@ final class RollingUpgradeTest {
 
   @Test
   void aClusterHeldAtLevelThreeCanBeDowngraded() {
-    cluster.server(2).compatibility = new Compatibility(3, false);
+    cluster.server(2).compatibility = new Compatibility(3);
     for (int node = 1; node <= 3; node++) {
       start(node, 4);
     }
@@ -80,7 +80,7 @@ final class RollingUpgradeTest {
 
   @Test
   void oneServerHoldsLevelTwoAndItsDiskFormat() {
-    cluster.server(2).compatibility = new Compatibility(2, false);
+    cluster.server(2).compatibility = new Compatibility(2);
     for (int node = 1; node <= 3; node++) {
       start(node, 3);
     }
@@ -184,7 +184,7 @@ final class RollingUpgradeTest {
       restored.withSequence(2).encode(file, 0);
       server.files.clear();
       server.files.put(Superblock.FILE, file.array());
-      server.compatibility = new Compatibility(0, false);
+      server.compatibility = new Compatibility(0);
     }
     start(1, 3);
     start(2, 3);
@@ -236,7 +236,7 @@ final class RollingUpgradeTest {
 
   @Test
   void oneServerCanHoldTheLevelAndNoneHaltsForIt() {
-    cluster.server(2).compatibility = new Compatibility(0, false);
+    cluster.server(2).compatibility = new Compatibility(0);
     for (int node = 1; node <= 3; node++) {
       start(node, 1);
     }
@@ -247,7 +247,7 @@ final class RollingUpgradeTest {
     start(2, 1);
     assertLevel(1);
 
-    cluster.server(2).compatibility = new Compatibility(0, false);
+    cluster.server(2).compatibility = new Compatibility(0);
     start(2, 1);
     assertLevel(1);
     assertEquals("", cluster.server(2).halted);

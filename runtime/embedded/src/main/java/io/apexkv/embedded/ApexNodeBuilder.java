@@ -120,7 +120,7 @@ public final class ApexNodeBuilder {
 
   /** Caps the cluster's feature level, so that an upgrade can be rolled back. Default: no cap. */
   public ApexNodeBuilder holdLevel(int level) {
-    compatibility = new Compatibility(level, false);
+    compatibility = new Compatibility(level);
     return this;
   }
 

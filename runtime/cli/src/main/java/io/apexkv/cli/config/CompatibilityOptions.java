@@ -18,17 +18,6 @@ final class CompatibilityOptions {
               + ". Default: none.")
   private @Nullable String heldLevel;
 
-  @Option(
-      names = "--old-clients",
-      arity = "0..1",
-      defaultValue = "false",
-      fallbackValue = "true",
-      paramLabel = "BOOL",
-      description =
-          "Also serves the Java client of the first release. Give it to all nodes; see"
-              + " docs/guides/upgrading.md. Default: false.")
-  private boolean oldClients;
-
   /**
    * Parses the options.
    *
@@ -36,13 +25,13 @@ final class CompatibilityOptions {
    */
   Compatibility chosen() {
     if (heldLevel == null || heldLevel.equalsIgnoreCase("none")) {
-      return new Compatibility(Compatibility.DEFAULT.heldLevel(), oldClients);
+      return new Compatibility(Compatibility.DEFAULT.heldLevel());
     }
     if (!heldLevel.matches("[0-9]{1,9}")) {
       throw new UserMistake(
           "--hold-level is '" + heldLevel + "', expected a number from 0, or none.",
           "To see the cluster's level: ./apex server list");
     }
-    return new Compatibility(Integer.parseInt(heldLevel), oldClients);
+    return new Compatibility(Integer.parseInt(heldLevel));
   }
 }

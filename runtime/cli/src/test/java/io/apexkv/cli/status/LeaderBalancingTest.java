@@ -24,7 +24,7 @@ class LeaderBalancingTest {
       int level, int groups, boolean balances, @TempDir Path directory) throws Exception {
     NodeSettings settings =
         RunningNode.formatted(directory, 1, RunningNode.members(1), groups)
-            .withCompatibility(new Compatibility(level, false));
+            .withCompatibility(new Compatibility(level));
     try (RunningNode _ = RunningNode.start(settings)) {
       List<String> servers = List.of(settings.localAddress());
       new MapClient(servers, Duration.ofMinutes(1)).await("rise", map -> map.level() == level);

@@ -209,9 +209,6 @@ public final class Node {
             .withTls(settings.tls().isOn())
             .applyTo(settings.bounds(), config.members().size() - 1);
     Protocols protocols = new Protocols(config.node(), config.placement(), clock::wallMillis);
-    if (config.compatibility().oldClients()) {
-      protocols.serveOldClients(clock::nowNanos);
-    }
     ServerTransport transport =
         new ServerTransport(
             listeners.getFirst(),

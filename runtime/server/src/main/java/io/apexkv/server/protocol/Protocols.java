@@ -30,9 +30,6 @@ public final class Protocols {
   /** Made for the first client that needs it. */
   private @Nullable RedisPort redis;
 
-  /** Null unless the node serves old clients. */
-  private @Nullable MultiGroupSessions wideSessions;
-
   /**
    * @param placement the cluster's, which never changes
    * @param wallMillis the time since 1970, for commands that give an expiry as a date
@@ -41,15 +38,6 @@ public final class Protocols {
     this.node = node;
     this.placement = placement;
     this.wallMillis = wallMillis;
-  }
-
-  /**
-   * Lets later connections be those of old clients, which read only version 1 of DESCRIPTION.
-   *
-   * @param nowNanos a monotonic clock
-   */
-  public void serveOldClients(LongSupplier nowNanos) {
-    wideSessions = new MultiGroupSessions(placement, nowNanos);
   }
 
   /** The gate that all binary connections share. */
@@ -78,11 +66,7 @@ public final class Protocols {
    */
   public @Nullable Codec codec(int firstByte) {
     if (firstByte == BinaryCodec.FIRST_BYTE) {
-      BinaryCodec binary = new BinaryCodec(node);
-      return new LoginCodec(
-          wideSessions == null ? binary : new OldClientCodec(binary, wideSessions),
-          node,
-          refoundGate);
+      return new LoginCodec(new BinaryCodec(node), node, refoundGate);
     }
     if (!RedisCodec.beginsWith(firstByte)) {
       return null;

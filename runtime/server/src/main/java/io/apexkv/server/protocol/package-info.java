@@ -7,8 +7,6 @@
  *   <li>{@link io.apexkv.server.protocol.codec.Codec}: what each protocol implements, for one
  *       connection.
  *   <li>{@code BinaryCodec}: the binary protocol, {@code docs/reference/wire-protocol.md}.
- *   <li>{@code OldClientCodec}: the same for old clients, with {@code V1Description} and {@code
- *       MultiGroupSessions}.
  *   <li>The package {@code redis}: RESP and text, {@code docs/reference/redis.md}.
  * </ul>
  */

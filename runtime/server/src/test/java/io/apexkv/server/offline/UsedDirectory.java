@@ -36,7 +36,7 @@ public final class UsedDirectory {
         usual
             .withLimits(
                 RunningNode.LIMITS.but().keptLogBytes(4 << 20).build(), Timing.DEFAULT, 256L << 20)
-            .withCompatibility(new Compatibility(0, false));
+            .withCompatibility(new Compatibility(0));
     try (RunningNode node = RunningNode.start(settings);
         KeyValueClient client = KeyValueClient.await(usual.port())) {
       for (int i = 0; !hasAllFiles(directory); i++) {

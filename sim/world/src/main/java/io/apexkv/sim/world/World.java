@@ -376,7 +376,7 @@ public final class World {
         cluster.durability(),
         "simulated",
         node.id() > cluster.founders(),
-        new Compatibility(node.maxLevel(), false),
+        new Compatibility(node.maxLevel()),
         cluster.spilling(),
         cluster.knobsOf(node.id()).onReached(this::reached));
   }
