@@ -6,7 +6,7 @@
 
   <groupId>io.apexkv</groupId>
   <artifactId>apexkv</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
 
   <name>ApexKV</name>
@@ -94,19 +94,20 @@
     <!-- Version 2 has another layout of lambdas, and would reformat hundreds of files. -->
     <google-java-format.version>1.37.0</google-java-format.version>
     <grpc.version>1.86.0</grpc.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <httpcore.version>5.5.1</httpcore.version>
     <jackson.version>3.3.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
     <jedis.version>8.0.2</jedis.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.8</jetcd.version>
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jazzer.version>0.30.0</jazzer.version>
     <!-- Later versions print a message to AI agents into the output of tests. -->
     <jqwik.version>1.9.3</jqwik.version>
     <!-- Released programs use apexkv-junit with JUnit 5, and this jqwik is built on it. -->
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <logback.version>1.6.10</logback.version>
     <logstash-encoder.version>9.0</logstash-encoder.version>
@@ -116,7 +117,7 @@
     <pitest.version>1.31.0</pitest.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <shedlock.version>7.12.0</shedlock.version>
+    <shedlock.version>7.13.0</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <spring-boot.version>4.2.1</spring-boot.version>
@@ -318,6 +319,11 @@
       </dependency>
 
       <!-- gRPC and the tests' Vert.x would each bring their own, older versions. -->
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -1,4 +1,4 @@
-(defproject io.apexkv/jepsen.apexkv "0.3.0"
+(defproject io.apexkv/jepsen.apexkv "0.4.0"
   :description "ApexKV under Jepsen"
   :url "https://jepsen.io"
   :license {:name "MIT", :url "https://opensource.org/license/mit"}
@@ -6,9 +6,9 @@
   ;; ./mvnw -Dfast -pl clients/java -am install
   :dependencies [[org.clojure/clojure "1.12.8"]
                  [jepsen "0.3.7"]
-                 [io.etcd/jetcd-core "0.8.7"]]
+                 [io.etcd/jetcd-core "0.8.8"]]
   ;; ./run disables this profile, and uses the checkout's client.
-  :profiles {:provided {:dependencies [[io.apexkv/apexkv-client "0.3.0"]]}}
+  :profiles {:provided {:dependencies [[io.apexkv/apexkv-client "0.4.0"]]}}
   :source-paths ["src"]
   :resource-paths ["resources"]
   :test-paths ["test/clojure"]

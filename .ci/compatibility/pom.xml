@@ -28,7 +28,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
-      <version>5.14.4</version>
+      <version>5.14.5</version>
     </dependency>
     <!-- To compile the embedded node and the Spring starter. -->
     <dependency>

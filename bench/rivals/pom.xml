@@ -9,7 +9,7 @@
   <parent>
     <groupId>io.apexkv</groupId>
     <artifactId>apexkv</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -18,7 +18,7 @@
   <description>Libraries of other people behind ApexKV's client protocol, for ./apex bench compare</description>
 
   <properties>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
   </properties>
 
   <dependencies>

@@ -11,7 +11,7 @@
     <dependency>
       <groupId>io.apexkv</groupId>
       <artifactId>apexkv-embedded</artifactId>
-      <version>0.3.0</version>
+      <version>0.4.0</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -22,7 +22,7 @@
     <dependency>
       <groupId>io.apexkv</groupId>
       <artifactId>apexkv-junit</artifactId>
-      <version>0.3.0</version>
+      <version>0.4.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
