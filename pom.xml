@@ -100,7 +100,8 @@
     <jackson.version>3.3.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
     <jedis.version>8.0.2</jedis.version>
-    <jetcd.version>0.8.8</jetcd.version>
+    <!-- 0.8.8 depends on vertx-grpc 4.5.32, which does not resolve. -->
+    <jetcd.version>0.8.7</jetcd.version>
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jazzer.version>0.30.0</jazzer.version>
