@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.client.ApexClient;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +15,6 @@ class JobTest {
   private int workers;
 
   @ApexTest(seeds = 3, faults = Faults.ALL)
-  @LatestLevel
   void oneOfThreeInstancesRunsIt(SimulatedCluster cluster) {
     List<Job> jobs =
         Stream.generate(() -> new Job(cluster.newClient(), () -> workers++)).limit(3).toList();
@@ -32,7 +30,6 @@ class JobTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aLeaderThatIsDeposedWhileItWorksWritesNothing(ApexClient client, SimulatedCluster cluster) {
     Job job =
         new Job(

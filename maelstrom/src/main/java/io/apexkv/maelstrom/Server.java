@@ -84,8 +84,7 @@ final class Server extends DiskHost implements Closeable {
         DurabilityMode.DURABLE,
         "a temporary directory",
         false,
-        // One partition needs no map, so group 0 does not begin.
-        settings.groups() == 1 ? new Compatibility(0) : Compatibility.DEFAULT);
+        Compatibility.DEFAULT);
   }
 
   /**

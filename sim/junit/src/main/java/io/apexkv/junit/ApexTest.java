@@ -13,7 +13,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <pre>{@code
  * @ApexTest(seed = 42)
- * @LatestLevel
  * void countsOnce(ApexClient client, SimulatedCluster cluster) {
  *   client.put("visits", "1");
  *   cluster.killLeader();

@@ -44,16 +44,14 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     if (test.seeds() < 1) {
       throw new IllegalArgumentException("a test has at least 1 seed, not " + test.seeds());
     }
-    boolean isLatestLevel =
-        AnnotationSupport.isAnnotated(context.getTestMethod(), LatestLevel.class);
     FaultShrinker shrinker = new FaultShrinker();
     Stream<TestRun> runs =
         LongStream.range(test.seed(), test.seed() + test.seeds()).mapToObj(TestRun::ofSeed);
     // JUnit takes the next run only after the last one has ended, unless it runs them in parallel.
-    if (isLatestLevel && context.getExecutionMode() == ExecutionMode.SAME_THREAD) {
+    if (context.getExecutionMode() == ExecutionMode.SAME_THREAD) {
       runs = Stream.concat(runs, shrinker.replays());
     }
-    return runs.map(run -> new OneSeed(run, test, isLatestLevel, shrinker));
+    return runs.map(run -> new OneSeed(run, test, shrinker));
   }
 
   private static ApexTest annotation(Method method) {
@@ -61,7 +59,7 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
   }
 
   /** One run of the method. */
-  private record OneSeed(TestRun run, ApexTest test, boolean isLatestLevel, FaultShrinker shrinker)
+  private record OneSeed(TestRun run, ApexTest test, FaultShrinker shrinker)
       implements TestTemplateInvocationContext {
 
     @Override
@@ -71,7 +69,7 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
 
     @Override
     public List<Extension> getAdditionalExtensions() {
-      return List.of(new OneCluster(run, test, isLatestLevel, shrinker));
+      return List.of(new OneCluster(run, test, shrinker));
     }
   }
 
@@ -92,16 +90,12 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     /** Identifies the run's first failure; null while it has none. */
     private @Nullable String signature;
 
-    OneCluster(TestRun run, ApexTest test, boolean isLatestLevel, FaultShrinker shrinker) {
+    OneCluster(TestRun run, ApexTest test, FaultShrinker shrinker) {
       this.run = run;
       this.shrinker = shrinker;
       this.seed = run.seed();
       this.test = test;
-      this.cluster =
-          isLatestLevel
-              ? SimulatedCluster.startAtLatestLevel(
-                  seed, test.servers(), test.groups(), test.faults())
-              : SimulatedCluster.start(seed, test.servers(), test.groups(), test.faults());
+      this.cluster = SimulatedCluster.start(seed, test.servers(), test.groups(), test.faults());
       if (run.kind() != TestRun.Kind.SEED) {
         cluster.trouble().replay(run.faults());
       }

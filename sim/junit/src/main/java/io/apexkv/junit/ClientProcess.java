@@ -101,12 +101,10 @@ final class ClientProcess implements Executor {
   }
 
   void pauseBeforeWrite(String key, long nanos) {
-    cluster.time().runListenersAsTasks();
     pauseNanosByKey.put(key, nanos);
   }
 
   void pause(long nanos) {
-    cluster.time().runListenersAsTasks();
     pauses++;
     begin(
         "PAUSED",

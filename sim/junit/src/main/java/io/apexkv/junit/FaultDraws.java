@@ -16,8 +16,7 @@ import java.util.Map;
  *
  * <p>Faults of single clients aim at the gaps between their operations. They get rarer at each
  * <i>place</i>, such as a put after a get, that they have struck. So a loop makes progress, and the
- * code after it still gets its faults. Below the latest level there are none, and the draws must
- * stay as they were released.
+ * code after it still gets its faults.
  */
 final class FaultDraws {
 
@@ -43,7 +42,6 @@ final class FaultDraws {
 
   private final Luck luck;
   private final int groups;
-  private final boolean strikesClients;
 
   // Each seed leaves some faults out, because one fault often hides another (swarm testing).
   private final boolean strikesServers;
@@ -59,11 +57,10 @@ final class FaultDraws {
   private int requests;
   private int clientDraws;
 
-  FaultDraws(Luck luck, int groups, boolean strikesClients) {
+  FaultDraws(Luck luck, int groups) {
     this.luck = luck;
     this.groups = groups;
-    this.strikesClients = strikesClients;
-    strikesServers = !strikesClients || clientDraw(2) == 0;
+    strikesServers = clientDraw(2) == 0;
     aimsAtAnswers = clientDraw(3) == 0;
     aimsOnlyAtWrites = clientDraw(2) == 0;
   }
@@ -104,7 +101,7 @@ final class FaultDraws {
   private boolean strikes(String fault, Trigger at, long rarity) {
     String place = fault + lastRequests[at.client()] + at.moment() + ttlNanos[at.client()];
     int earlier = strikesByPlace.getOrDefault(place, 0);
-    boolean strikes = strikesClients && clientDraw(rarity << (2 * earlier)) == 0;
+    boolean strikes = clientDraw(rarity << (2 * earlier)) == 0;
     strikesByPlace.put(place, earlier + (strikes ? 1 : 0));
     return strikes;
   }

@@ -13,8 +13,8 @@ public enum Faults {
    * io.apexkv.client.FailedException} or {@link io.apexkv.client.UnknownOutcomeException}. Some
    * writes are applied and lose all their answers. What the test itself has broken stays broken.
    *
-   * <p>At the {@linkplain LatestLevel latest level}, single clients are also paused or isolated,
-   * often while they hold a lock, and for longer than its time to live.
+   * <p>Single clients are also paused or isolated, often while they hold a lock, and for longer
+   * than its time to live.
    */
   ALL
 }

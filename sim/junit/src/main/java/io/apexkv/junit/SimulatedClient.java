@@ -2,14 +2,12 @@ package io.apexkv.junit;
 
 import io.apexkv.client.AbstractApexClient;
 import io.apexkv.client.ApexClient;
-import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.client.core.WatchRequest;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,16 +33,6 @@ final class SimulatedClient extends AbstractApexClient {
   @Override
   public ApexClient reading(ReadFrom from) {
     return new SimulatedClient(cluster, process, from);
-  }
-
-  @Override
-  public HistoryKeyspace history(String name) {
-    if (!FeatureGate.HISTORY_KEYSPACES.isOpenAt(cluster.level())) {
-      throw new IllegalStateException(
-          "a keyspace with history needs SimulatedCluster.startAtLevel2, startAtLatestLevel,"
-              + " or @LatestLevel");
-    }
-    return super.history(name);
   }
 
   @Override
@@ -85,7 +73,9 @@ final class SimulatedClient extends AbstractApexClient {
 
   @Override
   protected void runListener(Runnable listener) {
-    cluster.time().runBetweenEvents(() -> !process.isPaused(), listener);
+    // As a task, it may wait for the client, and holds up no other listener meanwhile.
+    Scheduler scheduler = cluster.scheduler();
+    scheduler.run(() -> scheduler.add("a listener", () -> !process.isPaused(), listener));
   }
 
   @Override

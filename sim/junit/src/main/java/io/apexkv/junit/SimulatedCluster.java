@@ -7,13 +7,10 @@ import io.apexkv.client.Lock;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.ClusterLevel;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.page.Origin;
@@ -71,8 +68,8 @@ public final class SimulatedCluster implements AutoCloseable {
   private final Breakage breakage;
   private final Trouble trouble;
 
-  private SimulatedCluster(long seed, int servers, int groups, Faults faults, int level) {
-    world = World.idle(TestPlan.of(seed, servers, groups, level), KernelSubject.FACTORY);
+  private SimulatedCluster(long seed, int servers, int groups, Faults faults) {
+    world = World.idle(TestPlan.of(seed, servers, groups), KernelSubject.FACTORY);
     events = new Timeline(world::nowNanos);
     narrator = new Narrator(events);
     chronicle = new Chronicle(world, recorder, narrator::applied);
@@ -86,14 +83,10 @@ public final class SimulatedCluster implements AutoCloseable {
     standIn = new StandIn(this, time);
     breakage = new Breakage(world);
     spawned = new SpawnedTasks(scheduler, time, standIn);
-    boolean strikesClients = faults == Faults.ALL && level == Compatibility.PROGRAM_LEVEL;
-    trouble =
-        new Trouble(this, breakage, faults, new FaultDraws(world.luck(), groups, strikesClients));
-    if (strikesClients) {
-      time.runListenersAsTasks();
-    }
+    trouble = new Trouble(this, breakage, faults, new FaultDraws(world.luck(), groups));
     everyServer().forEach(this::reboot);
     IntStream.rangeClosed(1, groups).forEach(this::awaitLeader);
+    awaitMap(map -> map.identity().incarnation() != 0);
   }
 
   /** Starts a cluster with one group; see {@link #start(long, int, int, Faults)}. */
@@ -102,7 +95,8 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a cluster. Each group has a leader when this returns.
+   * Starts a cluster. Each group has a leader when this returns. The run of a seed may change with
+   * each release.
    *
    * @param seed of everything that luck decides
    * @param servers 1 to 9
@@ -110,30 +104,6 @@ public final class SimulatedCluster implements AutoCloseable {
    * @param faults what goes wrong by itself
    */
   public static SimulatedCluster start(long seed, int servers, int groups, Faults faults) {
-    return start(seed, servers, groups, faults, 0);
-  }
-
-  /**
-   * Starts a cluster at level 2. It can have keyspaces with history, and leases and locks get their
-   * whole time again after an election.
-   */
-  public static SimulatedCluster startAtLevel2(long seed, int servers, int groups, Faults faults) {
-    return start(seed, servers, groups, faults, ClusterLevel.TWO);
-  }
-
-  /**
-   * Starts a cluster at the latest feature level, like a new real cluster. Its faults and runs may
-   * change with each release.
-   */
-  public static SimulatedCluster startAtLatestLevel(
-      long seed, int servers, int groups, Faults faults) {
-    SimulatedCluster cluster = start(seed, servers, groups, faults, Compatibility.PROGRAM_LEVEL);
-    cluster.awaitMap(map -> map.level() == Compatibility.PROGRAM_LEVEL);
-    return cluster;
-  }
-
-  private static SimulatedCluster start(
-      long seed, int servers, int groups, Faults faults, int level) {
     if (servers < 1 || servers > 9) {
       throw new IllegalArgumentException("a cluster has 1 to 9 servers, not " + servers);
     }
@@ -141,11 +111,7 @@ public final class SimulatedCluster implements AutoCloseable {
       throw new IllegalArgumentException(
           "a cluster has 1 to " + MOST_GROUPS + " groups, not " + groups);
     }
-    return new SimulatedCluster(seed, servers, groups, faults, level);
-  }
-
-  int level() {
-    return world.plan().level();
+    return new SimulatedCluster(seed, servers, groups, faults);
   }
 
   /** A new client, with the settings that {@link ApexClient#connect} gives. */
@@ -190,14 +156,8 @@ public final class SimulatedCluster implements AutoCloseable {
   /**
    * Lets transactions span groups. Call it before you inject faults: it waits for every running
    * server.
-   *
-   * @throws IllegalStateException unless the cluster is at the latest level
    */
   public void enableCrossPartitionTransactions() {
-    if (!FeatureGate.CROSS_PARTITION_TRANSACTIONS.isOpenAt(level())) {
-      throw new IllegalStateException(
-          "cross-partition transactions need @LatestLevel or SimulatedCluster.startAtLatestLevel");
-    }
     changeMap(new MapChange.EnableCrossPartitionTransactions());
     awaitMap(map -> map.policy().crossPartitionTransactions());
   }

@@ -4,7 +4,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.EventQueue;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -28,9 +27,6 @@ final class SimulatedTime {
   private long waitedNanos;
   private int interrupts;
   private boolean isInEvent;
-  private final ArrayDeque<Runnable> listeners = new ArrayDeque<>();
-  private boolean isInListener;
-  private boolean listenersAreTasks;
   private @Nullable AssertionError failure;
 
   SimulatedTime(Scheduler scheduler, EventQueue queue) {
@@ -51,26 +47,6 @@ final class SimulatedTime {
   /** Runs an action when so much time has passed. */
   void later(long nanos, Runnable action) {
     scheduler.run(() -> queue.at(momentAfter(nanos), Event.of(action)));
-  }
-
-  /** From now on each listener is a task, so that a blocked one holds up no other client. */
-  void runListenersAsTasks() {
-    listenersAreTasks = true;
-  }
-
-  /**
-   * Runs an application's listener outside any event, so that it may wait for the client. Unless
-   * they are tasks, listeners run one at a time, on the thread that lets time pass.
-   */
-  void runBetweenEvents(BooleanSupplier mayStart, Runnable listener) {
-    scheduler.run(
-        () -> {
-          if (listenersAreTasks) {
-            scheduler.add("a listener", mayStart, listener);
-          } else {
-            listeners.add(listener);
-          }
-        });
   }
 
   /** Lets time pass. That does not count as waiting. */
@@ -117,7 +93,7 @@ final class SimulatedTime {
           "The test is stuck: it has waited for "
               + patience.toSeconds()
               + " simulated seconds. Look for a lock that nobody releases, or an endless retry."
-              + (listenersAreTasks ? " Or a task waits in real time, as for an executor." : "")
+              + " Or a task waits in real time, as for an executor."
               + " If it must wait longer, call cluster.waitAtMost(time).",
           null);
     }
@@ -178,15 +154,6 @@ final class SimulatedTime {
   private boolean step(long untilNanos) {
     requireMayWait();
     requireNoFailure();
-    if (!isInListener && !listeners.isEmpty()) {
-      isInListener = true;
-      try {
-        listeners.remove().run();
-      } finally {
-        isInListener = false;
-      }
-      return queue.nowNanos() <= untilNanos;
-    }
     interrupts = 0;
     if (runTask()) {
       requireNoFailure();

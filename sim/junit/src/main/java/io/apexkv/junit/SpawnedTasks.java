@@ -21,7 +21,6 @@ final class SpawnedTasks {
   CompletableFuture<Void> start(Task task) {
     CompletableFuture<Void> future = new SimulatedFuture<>(time, () -> false, _ -> {});
     futures.add(future);
-    time.runListenersAsTasks();
     standIn.began();
     TaskThread thread =
         scheduler.add("task " + futures.size(), () -> true, () -> run(task, future));

@@ -1,5 +1,6 @@
 package io.apexkv.junit;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.sim.event.Latency;
@@ -49,7 +50,7 @@ final class TestPlan {
 
   private TestPlan() {}
 
-  static Plan of(long seed, int servers, int groups, int level) {
+  static Plan of(long seed, int servers, int groups) {
     Cluster cluster =
         new Cluster(
             servers,
@@ -95,7 +96,7 @@ final class TestPlan {
             /* pace= */ 1);
     return new Plan(
         seed,
-        cluster.withLevel(level),
+        cluster.withLevel(Compatibility.PROGRAM_LEVEL),
         shapes,
         none,
         List.of(),

@@ -26,7 +26,6 @@ class AsyncFormsTest {
   private static final Duration MOMENT = Duration.ofMillis(200);
 
   @ApexTest
-  @LatestLevel
   void shortTransactions(ApexClient client) {
     assertEquals(4, client.incrementAsync("k", 4).join());
     assertEquals(2, client.appendAsync("k", "2").join());
@@ -42,7 +41,6 @@ class AsyncFormsTest {
   }
 
   @ApexTest
-  @LatestLevel
   void cancellingLeavesNoTicketAndNoLease(ApexClient client, SimulatedCluster cluster) {
     client.leaseAsync("cancelled", TTL).cancel(false);
     client.tryLockAsync("l", TTL, TTL).cancel(false);
@@ -59,7 +57,6 @@ class AsyncFormsTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aBlockingListenerGetsEachEventInOrder(ApexClient client, SimulatedCluster cluster) {
     Watch watch = client.watchAsync(WatchRequest.key("k")).join();
     var ended = watch.listen(event -> client.append(new byte[] {'c'}, event.value()));
@@ -75,7 +72,6 @@ class AsyncFormsTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aListenerThatThrowsClosesItsWatch(ApexClient client, ApexClient closed) {
     closed.close();
     RuntimeException planted = assertThrows(FailedException.class, () -> closed.get("k"));
@@ -91,7 +87,6 @@ class AsyncFormsTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aHistoryWatchTakesAListener(ApexClient client, SimulatedCluster cluster) {
     HistoryKeyspace config = client.history("config");
     config.create();

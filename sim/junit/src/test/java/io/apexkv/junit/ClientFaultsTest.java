@@ -11,16 +11,21 @@ import io.apexkv.client.FencedException;
 import io.apexkv.client.LeaderElection;
 import io.apexkv.client.Lock;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 class ClientFaultsTest {
   private static final Duration TTL = Duration.ofSeconds(1);
   private static final Duration LONGER = Duration.ofSeconds(3);
 
   @ApexTest
-  @LatestLevel
   void aPausedHolderLosesItsLockAndLearnsItLater(
       ApexClient slow, ApexClient fast, SimulatedCluster cluster) {
     Lock lock = slow.lock("l", TTL);
@@ -35,7 +40,6 @@ class ClientFaultsTest {
   }
 
   @ApexTest
-  @LatestLevel
   void anIsolatedHolderLearnsOfItsLossInTime(
       ApexClient alone, ApexClient other, SimulatedCluster cluster) {
     Lock lock = alone.lock("l", TTL);
@@ -49,7 +53,6 @@ class ClientFaultsTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aPausedListenerHoldsUpNoOtherClient(
       ApexClient slow, ApexClient fast, SimulatedCluster cluster) {
     cluster.pauseClientBeforeWrite(slow, "log", LONGER);
@@ -81,7 +84,6 @@ class ClientFaultsTest {
     assertThrows(IllegalArgumentException.class, () -> cluster.pauseClient(client, TTL.negated()));
     assertThrows(
         IllegalArgumentException.class, () -> cluster.isolateClient(client.fenced("l", 1), TTL));
-    assertThrows(IllegalStateException.class, cluster::enableCrossPartitionTransactions);
   }
 
   @ApexTest
@@ -95,16 +97,50 @@ class ClientFaultsTest {
     assertTrue(lines.getLast().endsWith("put a??[2J = " + "v".repeat(24) + "..."), lines.getLast());
   }
 
-  @ApexTest(seeds = 3, faults = Faults.ALL)
-  void withoutTheLatestLevelNoClientIsStruck(ApexClient client, SimulatedCluster cluster) {
-    for (int i = 0; i < 30; i++) {
-      var _ = client.putAsync("k" + i, "v");
+  @Test
+  void allFaultsFindAnUnfencedWrite() {
+    assertTrue(LongStream.rangeClosed(1, 40).anyMatch(ClientFaultsTest::issuesANumberTwice));
+  }
+
+  private static boolean issuesANumberTwice(long seed) {
+    try (SimulatedCluster cluster = SimulatedCluster.start(seed, 3, Faults.ALL)) {
+      Set<Integer> issued = new HashSet<>();
+      Task instance = () -> issued.add(new Invoices(cluster.newClient()).nextNumber());
+      cluster.runConcurrently(instance, instance, instance);
+      return issued.size() < 3;
     }
-    List<SeededFault.Kind> kinds =
-        cluster.trouble().injected().stream().map(SeededFault::kind).toList();
-    assertFalse(kinds.isEmpty());
-    assertFalse(
-        kinds.contains(SeededFault.Kind.PAUSE_CLIENT)
-            || kinds.contains(SeededFault.Kind.ISOLATE_CLIENT));
+  }
+
+  @Test
+  @Tag("full")
+  void allFaultsInjectEveryKind() {
+    Set<SeededFault.Kind> missing = EnumSet.allOf(SeededFault.Kind.class);
+    for (long seed = 1; seed <= 40 && !missing.isEmpty(); seed++) {
+      try (SimulatedCluster cluster = SimulatedCluster.start(seed, 3, Faults.ALL)) {
+        ApexClient client = cluster.newClient();
+        for (int i = 0; i < 20; i++) {
+          cluster.await(client.putAsync("k", "v").handle((_, _) -> true));
+        }
+        cluster.trouble().injected().forEach(fault -> missing.remove(fault.kind()));
+      }
+    }
+    assertEquals(Set.of(), missing);
+  }
+
+  @ApexTest
+  void aListenerMayWaitForTheTest(ApexClient client, SimulatedCluster cluster) {
+    CompletableFuture<Void> mayWrite = new CompletableFuture<>();
+    client.leaderElection(
+        "leader",
+        TTL,
+        _ -> {
+          mayWrite.join();
+          client.put("k", "v");
+        });
+    cluster.advance(TTL);
+    assertEquals(Optional.empty(), client.get("k"));
+    mayWrite.complete(null);
+    cluster.advance(TTL);
+    assertEquals(Optional.of("v"), client.get("k"));
   }
 }

@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("LockNotBeforeTry")
 class FencedLockTest {
   @ApexTest
-  @LatestLevel
   void onlyTheLastUnlockOfTheOwnerReleases(ApexClient client) throws InterruptedException {
     FencedLock lock = client.reentrantLock("l");
     FencedLock other = client.reentrantLock("l");
@@ -39,7 +38,6 @@ class FencedLockTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aWaiterWritesOnlyItsTicket(ApexClient client, SimulatedCluster cluster) {
     var holder = client.lock("l");
     var waiter = client.tryLockAsync("l", Duration.ofSeconds(10), ApexClient.FOREVER);
@@ -50,7 +48,6 @@ class FencedLockTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aWaiterSeesAnUnlockBeforeItsWatchBegins(ApexClient client, SimulatedCluster cluster) {
     var holder = client.lock("l");
     var waiter = client.tryLockAsync("l", Duration.ofSeconds(10), ApexClient.FOREVER);
@@ -60,7 +57,6 @@ class FencedLockTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aLostLockIsReportedAndCanBeLockedAgain(ApexClient client, SimulatedCluster cluster) {
     FencedLock lock = client.reentrantLock("l", Duration.ofSeconds(1));
     lock.lock();
@@ -74,7 +70,6 @@ class FencedLockTest {
   }
 
   @ApexTest
-  @LatestLevel
   void anInterruptedThreadWaitsForItsRelease(ApexClient client, SimulatedCluster cluster) {
     FencedLock lock = client.reentrantLock("l");
     lock.lock();
@@ -86,7 +81,6 @@ class FencedLockTest {
   }
 
   @ApexTest
-  @LatestLevel
   void anInterruptEndsOnlyAnInterruptibleWait(ApexClient client, SimulatedCluster cluster) {
     FencedLock lock = client.reentrantLock("l");
     Thread.currentThread().interrupt();

@@ -13,7 +13,6 @@ class InvoicesExample {
 
   // begin: test
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void noNumberIsIssuedTwice(SimulatedCluster cluster) {
     Set<Integer> issued = new HashSet<>();
     Task instance =
@@ -28,7 +27,6 @@ class InvoicesExample {
 
   // begin: manual
   @ApexTest
-  @LatestLevel
   void aPausedHolderIssuesNoDuplicate(ApexClient slow, ApexClient fast, SimulatedCluster cluster) {
     Set<Integer> issued = new HashSet<>();
     cluster.pauseClientBeforeWrite(slow, "{invoice}:last", Duration.ofSeconds(15));

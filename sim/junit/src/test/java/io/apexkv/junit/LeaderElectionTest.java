@@ -44,7 +44,6 @@ class LeaderElectionTest {
   }
 
   @ApexTest
-  @LatestLevel
   void resigningAndClosingPassLeadershipOnInOrder(ApexClient client, SimulatedCluster cluster) {
     LeaderElection a = join("a", client, cluster);
     join("gone", client, cluster).close();
@@ -60,7 +59,6 @@ class LeaderElectionTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aCrashedLeaderIsReplaced(ApexClient first, ApexClient second, SimulatedCluster cluster) {
     LeaderElection a = join("a", first, cluster);
     join("b", second, cluster);
@@ -71,7 +69,6 @@ class LeaderElectionTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aDeposedLeaderIsFencedAndCampaignsAgain(ApexClient client, SimulatedCluster cluster) {
     LeaderElection a = join("a", client, cluster);
     Lock deposed = a.leadership().orElseThrow();
@@ -86,7 +83,6 @@ class LeaderElectionTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aListenerMayThrowOrCloseItsElection(ApexClient client, SimulatedCluster cluster) {
     List<LeaderElection> own = new ArrayList<>();
     own.add(client.leaderElection("leader", TTL, _ -> own.getFirst().close()));
@@ -101,7 +97,6 @@ class LeaderElectionTest {
 
   @Tag("full")
   @ApexTest(seeds = 5, faults = Faults.ALL)
-  @LatestLevel
   void atMostOneCandidateLeadsUnderFaults(SimulatedCluster cluster) {
     List<LeaderElection> all =
         Stream.of("a", "b", "c").map(name -> join(name, cluster.newClient(), cluster)).toList();

@@ -117,12 +117,14 @@ class LocksAndLeasesTest {
   }
 
   @ApexTest(seed = 1)
-  void restartsDoNotKeepALockAlive(ApexClient client, SimulatedCluster cluster) {
+  void restartsResetTheTimeToLiveOfALock(ApexClient client, SimulatedCluster cluster) {
     client.transact(new Transaction().takeTicket("l", Duration.ofSeconds(30)));
     for (int i = 0; i < 2; i++) {
       cluster.advance(Duration.ofSeconds(20));
       cluster.restartAll();
     }
+    assertFalse(client.tryLock("l", LIVES, Duration.ZERO).isPresent());
+    cluster.advance(Duration.ofSeconds(31));
     assertTrue(client.tryLock("l", LIVES, Duration.ZERO).isPresent());
   }
 

@@ -21,7 +21,6 @@ class ReleasesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @ApexTest
-  @LatestLevel
   void anUnconfirmedGrantIsUndone(ApexClient client, SimulatedCluster cluster) {
     ApexClient fenced = client.lock("outer", HOUR).fenced();
     for (Runnable grant :
@@ -38,7 +37,6 @@ class ReleasesTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aLostRequestLeavesTheHolderAlone(ApexClient client, SimulatedCluster cluster) {
     Lock held = client.lock("k", HOUR);
     cluster.partitionClients(1, 2, 3);
@@ -51,7 +49,6 @@ class ReleasesTest {
   }
 
   @ApexTest
-  @LatestLevel
   void aCandidateDoesNotWaitBehindItsOwnTicket(ApexClient client, SimulatedCluster cluster) {
     cluster.loseAnswersToNextWrite();
     LeaderElection election = client.leaderElection("k", HOUR, _ -> {});
@@ -60,7 +57,6 @@ class ReleasesTest {
   }
 
   @ApexTest(seeds = 2)
-  @LatestLevel
   void closingWithoutAQuorumTakesOneTimeout(ApexClient client, SimulatedCluster cluster)
       throws Exception {
     List<AutoCloseable> all =

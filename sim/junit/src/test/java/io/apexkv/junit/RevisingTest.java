@@ -33,7 +33,7 @@ class RevisingTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final SimulatedCluster cluster = SimulatedCluster.startAtLevel2(1, 3, 1, Faults.NONE);
+  private final SimulatedCluster cluster = SimulatedCluster.start(1, 3, Faults.NONE);
   private final ApexClient client = cluster.newClient();
   private final HistoryKeyspace config = client.history("config");
 
@@ -152,11 +152,6 @@ class RevisingTest {
         () ->
             calls.run(
                 new HistoryStep.Delete(KeyInterval.all()), HistoryCallback.of(_ -> {}, _ -> {})));
-  }
-
-  @ApexTest
-  void theUsualClusterSaysThatItsLevelIsTooLow(ApexClient usual) {
-    assertThrows(IllegalStateException.class, () -> usual.history("config"));
   }
 
   private static List<String> next(HistoryWatch watch) {

@@ -187,7 +187,6 @@ class SimulatedClusterTest {
   }
 
   @ApexTest(seeds = 3)
-  @LatestLevel
   void aQuorumKeyspaceSurvivesTheLossOfACopy(ApexClient client, SimulatedCluster cluster) {
     assertThrows(
         IllegalArgumentException.class, () -> cluster.createQuorumKeyspace("carts", 3, 1, 1));

@@ -31,7 +31,7 @@ class TasksTest {
 
   /** Three tasks share a client's reentrant lock, a queue and a latch. */
   private static String run(long seed, Faults faults) {
-    try (SimulatedCluster cluster = SimulatedCluster.startAtLatestLevel(seed, 3, 1, faults)) {
+    try (SimulatedCluster cluster = SimulatedCluster.start(seed, 3, 1, faults)) {
       ApexClient client = cluster.newClient();
       FencedLock lock = client.reentrantLock("lock", SECOND);
       BlockingQueue<String> queue = new LinkedBlockingQueue<>();

@@ -9,7 +9,6 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.time.Clock;
 import java.time.Duration;
@@ -57,7 +56,6 @@ class SimulatedAdaptersTest {
   }
 
   @ApexTest
-  @LatestLevel
   void anUnlockInAnOutageFinishesAndKeepsLockAtLeastFor(
       ApexClient client, SimulatedCluster cluster) {
     SimpleLock job = lockJob(client, Duration.ofSeconds(10)).orElseThrow();
@@ -74,7 +72,6 @@ class SimulatedAdaptersTest {
   }
 
   @ApexTest
-  @LatestLevel
   void anUnconfirmedLockIsRemoved(ApexClient client, SimulatedCluster cluster) {
     cluster.loseAnswersToNextWrite();
     assertThrows(LockException.class, () -> lockJob(client, HOUR));
@@ -85,7 +82,6 @@ class SimulatedAdaptersTest {
   }
 
   @ApexTest
-  @LatestLevel
   void theCleanUpKeepsAnotherHoldersLock(
       ApexClient holder, ApexClient client, SimulatedCluster cluster) {
     assertTrue(lockJob(holder, Duration.ZERO).isPresent());
@@ -96,7 +92,6 @@ class SimulatedAdaptersTest {
   }
 
   @ApexTest
-  @LatestLevel
   void anInterruptLeavesNoLock(ApexClient client, SimulatedCluster cluster) {
     Lock order = order(client);
     Thread.currentThread().interrupt();
@@ -108,7 +103,6 @@ class SimulatedAdaptersTest {
   }
 
   @ApexTest
-  @LatestLevel
   void anIsolatedNodeDoesNotSpeakForTheCluster(ApexClient client, SimulatedCluster cluster) {
     client.put("k", "v");
     String address = client.describe().addressOf(3);
@@ -135,7 +129,6 @@ class SimulatedAdaptersTest {
   @Tag("full")
   @Tag("long")
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void randomFaultsLeaveNoLock(ApexClient client, SimulatedCluster cluster) {
     cluster.waitAtMost(HOUR);
     Lock order = order(client);

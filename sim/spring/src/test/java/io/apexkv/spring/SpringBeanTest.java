@@ -6,7 +6,6 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import io.apexkv.junit.Task;
 import java.util.HashSet;
@@ -31,7 +30,6 @@ class SpringBeanTest {
 
   // begin: spring
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void twoInstancesIssueTwoNumbers(SimulatedCluster cluster) {
     Set<Number> issued = new HashSet<>();
     Task instance =

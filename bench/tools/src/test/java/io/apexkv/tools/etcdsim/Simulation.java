@@ -69,7 +69,7 @@ final class Simulation {
    */
   Simulation(long seed, Duration electionTimeout, long memoryBytes) {
     this.memoryBytes = memoryBytes;
-    cluster = SimulatedCluster.startAtLatestLevel(seed, NODES, 1, Faults.NONE);
+    cluster = SimulatedCluster.start(seed, NODES, 1, Faults.NONE);
     world = ClusterInternals.worldOf(cluster);
     random = new Random(seed * 0x9E3779B97F4A7C15L);
     timeouts = new LeaderTimeouts(electionTimeout);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.client.ApexClient;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,13 +48,11 @@ class CheckThenAct {
   }
 
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void wrong(SimulatedCluster cluster) {
     test(cluster, CheckThenAct::wrongVersion);
   }
 
   @ApexTest(seeds = 200, faults = Faults.ALL)
-  @LatestLevel
   void right(SimulatedCluster cluster) {
     test(cluster, CheckThenAct::rightVersion);
   }

@@ -8,7 +8,6 @@ import io.apexkv.client.LeaderElection;
 import io.apexkv.client.Lock;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import io.apexkv.junit.Task;
 import java.time.Duration;
@@ -50,13 +49,11 @@ class DeposedLeader {
   }
 
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void wrong(SimulatedCluster cluster) {
     test(cluster, DeposedLeader::wrongVersion);
   }
 
   @ApexTest(seeds = 200, faults = Faults.ALL)
-  @LatestLevel
   void right(SimulatedCluster cluster) {
     test(cluster, DeposedLeader::rightVersion);
   }

@@ -7,7 +7,6 @@ import io.apexkv.client.ApexException;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.util.function.Consumer;
 
@@ -42,13 +41,11 @@ class HalfATransfer {
   }
 
   @ApexTest(seeds = 20, faults = Faults.ALL, groups = 4)
-  @LatestLevel
   void wrong(SimulatedCluster cluster) {
     test(cluster, HalfATransfer::wrongVersion);
   }
 
   @ApexTest(seeds = 200, faults = Faults.ALL, groups = 4)
-  @LatestLevel
   void right(SimulatedCluster cluster) {
     test(cluster, HalfATransfer::rightVersion);
   }

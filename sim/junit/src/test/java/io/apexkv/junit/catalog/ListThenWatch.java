@@ -7,7 +7,6 @@ import io.apexkv.client.Watch;
 import io.apexkv.client.core.WatchRequest;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -48,13 +47,11 @@ class ListThenWatch {
   }
 
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void wrong(SimulatedCluster cluster) {
     test(cluster, ListThenWatch::wrongVersion);
   }
 
   @ApexTest(seeds = 200, faults = Faults.ALL)
-  @LatestLevel
   void right(SimulatedCluster cluster) {
     test(cluster, ListThenWatch::rightVersion);
   }

@@ -7,7 +7,6 @@ import io.apexkv.client.ApexException;
 import io.apexkv.client.Lease;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -49,13 +48,11 @@ class LostRegistration {
   }
 
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void wrong(SimulatedCluster cluster) {
     test(cluster, LostRegistration::wrongVersion);
   }
 
   @ApexTest(seeds = 200, faults = Faults.ALL)
-  @LatestLevel
   void right(SimulatedCluster cluster) {
     test(cluster, LostRegistration::rightVersion);
   }

@@ -6,7 +6,6 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -33,13 +32,11 @@ class RepeatedIncrement {
   }
 
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void wrong(SimulatedCluster cluster) {
     test(cluster, RepeatedIncrement::wrongVersion);
   }
 
   @ApexTest(seeds = 200, faults = Faults.ALL)
-  @LatestLevel
   void right(SimulatedCluster cluster) {
     test(cluster, RepeatedIncrement::rightVersion);
   }

@@ -6,7 +6,6 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.Lock;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import io.apexkv.junit.Task;
 import java.util.HashSet;
@@ -45,13 +44,11 @@ class UnfencedWrite {
   }
 
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void wrong(SimulatedCluster cluster) {
     test(cluster, UnfencedWrite::wrongVersion);
   }
 
   @ApexTest(seeds = 200, faults = Faults.ALL)
-  @LatestLevel
   void right(SimulatedCluster cluster) {
     test(cluster, UnfencedWrite::rightVersion);
   }

@@ -6,7 +6,6 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.Lock;
 import io.apexkv.junit.ApexTest;
 import io.apexkv.junit.Faults;
-import io.apexkv.junit.LatestLevel;
 import io.apexkv.junit.SimulatedCluster;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,13 +46,11 @@ class UnreleasedLock {
   }
 
   @ApexTest(seeds = 20, faults = Faults.ALL)
-  @LatestLevel
   void wrong(SimulatedCluster cluster) {
     test(cluster, UnreleasedLock::wrongVersion);
   }
 
   @ApexTest(seeds = 200, faults = Faults.ALL)
-  @LatestLevel
   void right(SimulatedCluster cluster) {
     test(cluster, UnreleasedLock::rightVersion);
   }
