@@ -91,12 +91,7 @@ func (d *Description) readNode(row *reader) {
 	d.BootCounter, d.Up = row.u64(), time.Duration(row.u64())
 	d.LogBytes, d.LogBudgetBytes = row.u64(), row.u64()
 	d.Metrics, d.DiskMode = row.metrics(), row.str()
-	if len(row.data) > 0 { // the row of an older server ends here
-		d.SnapshotBytes = row.u64()
-	}
-	if len(row.data) >= 8 {
-		d.incarnation = row.u64()
-	}
+	d.SnapshotBytes, d.incarnation = row.u64(), row.u64()
 }
 
 func (d *Description) readGroup(row *reader) {

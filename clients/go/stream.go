@@ -17,7 +17,6 @@ type stream struct {
 	taken    signal        // the reader has taken an event
 	reports  chan progress // from the lag check
 	hasBegun bool
-	token    uint64 // that of the request, until a node rejects it
 
 	// The watch's mutex guards these. Only the stream writes its place.
 	place        place // behind the last change that came
@@ -31,7 +30,7 @@ type stream struct {
 
 func newStream(w *Watch, group uint64, start place) *stream {
 	return &stream{
-		watch: w, group: group, place: start, token: w.request.token,
+		watch: w, group: group, place: start,
 		taken: newSignal(), reports: make(chan progress, 1), tried: map[string]bool{},
 	}
 }
@@ -191,13 +190,13 @@ func (v *visit) begin() {
 	if request.isFromNow() && !v.hasBegun {
 		options |= optionFromNow
 	}
-	if v.token != 0 {
+	if request.token != 0 {
 		options |= optionTicket
 	}
 	v.creditBytes = v.roomBytes()
 	payload := fields{}.u64(v.group).u64(v.place.version).u32(uint32(v.creditBytes)).u8(options).str(request.key)
-	if v.token != 0 {
-		payload = payload.u64(v.token)
+	if request.token != 0 {
+		payload = payload.u64(request.token)
 	}
 	v.sequence = v.send(cmdWatch, payload)
 }
@@ -244,11 +243,7 @@ func (v *visit) owes() bool { return v.applied < v.owed && v.place.version < v.o
 func (v *visit) answered(a *answer) (trouble string) {
 	address := v.connection.address
 	if a.code == ansError {
-		message := a.str()
-		if strings.HasPrefix(message, "MALFORMED") {
-			v.token = 0 // servers before 0.3.0 know no tickets
-		}
-		return address + ": " + message
+		return address + ": " + a.str()
 	}
 	group, complete, last := a.u64(), a.u64(), a.u64() // the last one is the floor, or what the node has applied
 	fits := !a.short && group == v.group && (v.isTaken || !a.isFurther)

@@ -34,7 +34,7 @@ async function silentNode(t) {
   t.after(() => server.close());
   const address = `127.0.0.1:${server.address().port}`;
   const row = (...fields) => string(Buffer.concat(fields));
-  const node = row(Buffer.alloc(92, 0).fill(1, 0, 16));
+  const node = row(Buffer.alloc(108, 0).fill(1, 0, 16));
   const description = [u32(2 << 16), node, u32(1), row(u64(1)), u32(1), row(u32(1), row(Buffer.from(address))), u32(0)];
   server.on('connection', (socket) => {
     const received = new ByteQueue();

@@ -84,7 +84,7 @@ impl ClusterDescription {
             let description = ClusterDescription {
                 cluster: u128::from(own.u64()?) << 64 | u128::from(own.u64()?),
                 node: own.u32()?,
-                incarnation: incarnation(own).unwrap_or(0),
+                incarnation: incarnation(own)?,
                 placement: Placement::new(table(fields, |row| row.u64())?)?,
                 members: table(fields, |row| Some(Member { node: row.u32()?, address: row.text()? }))?,
                 groups: table(fields, |row| {
@@ -97,7 +97,7 @@ impl ClusterDescription {
     }
 }
 
-/// From what follows the node's id in its row. The row of an older server ends before it.
+/// From what follows the node's id in its row.
 fn incarnation(mut row: Fields) -> Option<u64> {
     let (_state_and_counters, _disk_mode, _snapshot_bytes) = (row.bytes(68)?, row.string()?, row.u64()?);
     row.u64()

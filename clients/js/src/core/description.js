@@ -50,13 +50,13 @@ function readNode(row) {
     logBudgetBytes: row.u64(),
     metrics: readMetrics(row),
     diskMode: row.text(),
-    snapshotBytes: row.remaining > 0 ? row.u64() : 0, // older servers do not tell
+    snapshotBytes: row.u64(),
     incarnation: readIncarnation(row),
   };
 }
 
 function readIncarnation(row) {
-  const digits = row.remaining >= 8 ? row.take(8).toString('hex') : '';
+  const digits = row.take(8).toString('hex');
   return /^f+$/.test(digits) ? null : digits.replace(/^0+/, '');
 }
 

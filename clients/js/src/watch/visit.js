@@ -106,7 +106,6 @@ class Visit {
     if (this.#isOver) return;
     if (code === Answer.ERROR) {
       const message = payload.text();
-      if (message.startsWith('MALFORMED')) this.#request.token = 0; // servers before 0.3.0 know no tickets
       if (message.startsWith('REFUSED: not allowed')) this.#stream.refused(message);
       else this.lost(`${this.link.address}: ${message}`);
       return;

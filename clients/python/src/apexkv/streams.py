@@ -282,8 +282,6 @@ class Stream:
         assert at is not None
         if answer.code == wire.ERROR:
             message = wire.text(answer.payload)
-            if message.startswith("MALFORMED"):
-                self._inbox.token = 0  # servers before 0.3.0 know no tickets
             if message.startswith("REFUSED: not allowed"):
                 self._core.streams.end(self._inbox, FailedError(message))
             else:

@@ -189,7 +189,6 @@ def description(payload: bytes) -> ClusterDescription:
 
 
 def incarnation(payload: bytes) -> int:
-    """The incarnation in a DESCRIPTION; 0 if the row of an older server ends before it."""
+    """The incarnation in a DESCRIPTION."""
     row = Reader(payload[4:]).string()
-    field = row[100 + Reader(row[88:]).number("I") :][:8]  # behind diskMode and snapshotBytes
-    return int.from_bytes(field, "big") if len(field) == 8 else 0
+    return Reader(row[100 + Reader(row[88:]).number("I") :]).number("Q")  # behind diskMode and snapshotBytes

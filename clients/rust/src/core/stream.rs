@@ -25,8 +25,6 @@ pub struct Stream {
     pub place: Place,
     /// Whether some node has taken it.
     has_begun: bool,
-    /// That of the request, until a node rejects it.
-    pub token: Option<u64>,
     /// Its version when the lag check that is under way began. The leader's index cannot be lower.
     pub checked_version: Option<u64>,
     pub round: Round,
@@ -65,8 +63,7 @@ pub struct Visit {
 
 impl Stream {
     pub fn new(inbox: Arc<Inbox>, group: u64, place: Place) -> Stream {
-        let (token, round) = (inbox.request.token, Round::default());
-        Stream { inbox, group, place, has_begun: false, token, checked_version: None, round, visit: None }
+        Stream { inbox, group, place, has_begun: false, checked_version: None, round: Round::default(), visit: None }
     }
 
     /// Begins a visit, and returns the payload of its WATCH.
@@ -74,7 +71,7 @@ impl Stream {
         let credit_bytes = self.inbox.room_bytes(self.group);
         self.round.tried.push(link);
         self.visit = Some(Visit { link, credit_bytes, repeats: self.place.seen, ..Visit::default() });
-        self.inbox.request.payload(self.group, self.place.version, !self.has_begun, credit_bytes, self.token)
+        self.inbox.request.payload(self.group, self.place.version, !self.has_begun, credit_bytes)
     }
 
     /// The node has answered WATCH.

@@ -185,9 +185,7 @@ impl Core {
             wire::ERROR => {
                 let message = answer.text(wire::ERROR)?;
                 self.leave(id, &format!("{}: {message}", self.topology.links[link].address));
-                if message.starts_with("MALFORMED") {
-                    self.stream(id).token = None; // servers before 0.3.0 know no tickets
-                } else if message.starts_with("REFUSED: not allowed") {
+                if message.starts_with("REFUSED: not allowed") {
                     self.stream(id).inbox.end(Error::Failed(message));
                     self.forget_watch(id.watch);
                 }

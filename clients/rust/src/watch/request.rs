@@ -24,7 +24,7 @@ pub struct WatchRequest {
     pub(crate) wants_previous: bool,
     pub(crate) window_bytes: usize,
     /// Of a lock waiter, for which nodes omit the changes that do not concern it.
-    pub(crate) token: Option<u64>,
+    token: Option<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,13 +129,13 @@ impl WatchRequest {
     }
 
     /// Of a WATCH. `is_first` says that no node has taken it yet.
-    pub(crate) fn payload(&self, group: u64, after: u64, is_first: bool, credit: usize, token: Option<u64>) -> Payload {
+    pub(crate) fn payload(&self, group: u64, after: u64, is_first: bool, credit: usize) -> Payload {
         let options = u8::from(self.is_prefix) * PREFIX
             + u8::from(self.wants_previous) * PREVIOUS
             + u8::from(is_first && self.start == Start::Now) * FROM_NOW
-            + u8::from(token.is_some()) * TICKET;
+            + u8::from(self.token.is_some()) * TICKET;
         let head = Payload::default().u64(group).u64(after).u32(credit as u32).u8(options);
-        token.into_iter().fold(head.string(&self.key), Payload::u64)
+        self.token.into_iter().fold(head.string(&self.key), Payload::u64)
     }
 }
 

@@ -101,8 +101,7 @@ public final class ClientRequest {
 
   /**
    * Like {@link #getItem}, but the node may omit the value. It then ends with a {@link
-   * TransactionResult}, whose only result has the version, and the length as its number. Older
-   * releases answer UNSUPPORTED.
+   * TransactionResult}, whose only result has the version, and the length as its number.
    */
   public static ClientRequest getLength(byte[] key, ReadFrom from) {
     ClientRequest request = getItem(key, from);
@@ -339,8 +338,7 @@ public final class ClientRequest {
   }
 
   /**
-   * Copies such a read before it is submitted, as a {@link ReadFrom#STALE} read. Nodes before
-   * version 0.2.0 answer UNSUPPORTED.
+   * Copies such a read before it is submitted, as a {@link ReadFrom#STALE} read.
    *
    * @param node the only node to ask; null for the seeds in turn. Replicas differ, so ask one node
    *     for all pages of a range.

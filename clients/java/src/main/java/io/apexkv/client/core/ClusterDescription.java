@@ -2,7 +2,6 @@ package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -53,61 +52,6 @@ public record ClusterDescription(
    */
   public long incarnation() {
     return placement.incarnation();
-  }
-
-  /**
-   * A description of a durable node without snapshots. Partition p is in group 1 + p mod groups.
-   *
-   * @deprecated use the constructor with all components
-   */
-  @Deprecated
-  public ClusterDescription(
-      State state,
-      int node,
-      long clusterHigh,
-      long clusterLow,
-      long bootCounter,
-      long upNanos,
-      long logBytes,
-      long logBudgetBytes,
-      NodeMetrics metrics,
-      String diskMode,
-      int partitions,
-      List<Member> members,
-      List<GroupStatus> groups) {
-    this(
-        state,
-        Durability.DURABLE,
-        node,
-        clusterHigh,
-        clusterLow,
-        bootCounter,
-        upNanos,
-        logBytes,
-        logBudgetBytes,
-        0,
-        metrics,
-        diskMode,
-        inTurns(partitions, groups.size()),
-        members,
-        groups);
-  }
-
-  private static Placement inTurns(int partitions, int groups) {
-    long[] table = new long[partitions];
-    Arrays.setAll(table, partition -> 1L + partition % Math.max(1, groups));
-    return new Placement(table);
-  }
-
-  /**
-   * How many partitions keys are hashed to.
-   *
-   * @deprecated use {@code placement().partitions()}
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // the client has no dependency for that annotation
-  public int partitions() {
-    return placement.partitions();
   }
 
   /** What a node is doing; the order is the protocol's. */
@@ -176,20 +120,7 @@ public record ClusterDescription(
       long lastIndex,
       boolean stalled,
       boolean refusing,
-      boolean inDoubt) {
-
-    /**
-     * A replica that is not stalled, refusing or in doubt.
-     *
-     * @deprecated use the constructor with all components
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public GroupStatus(
-        long group, Role role, int leader, long term, long commit, long applied, long lastIndex) {
-      this(group, role, leader, term, commit, applied, lastIndex, false, false, false);
-    }
-  }
+      boolean inDoubt) {}
 
   /** The address of a node, or null if no member has this number. */
   public @Nullable String addressOf(int node) {

@@ -61,8 +61,8 @@ public final class DescriptionCodec {
     long logBudgetBytes = u64();
     NodeMetrics metrics = new NodeMetrics(u64(), u64(), u64(), u64());
     String diskMode = text();
-    long snapshotBytes = position < end ? u64() : 0; // older servers do not tell
-    long incarnation = end - position >= Long.BYTES ? u64() : 0;
+    long snapshotBytes = u64();
+    long incarnation = u64();
 
     endRow(behind);
     long[] partitions = partitions();

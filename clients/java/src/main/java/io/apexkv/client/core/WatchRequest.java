@@ -193,10 +193,10 @@ public final class WatchRequest {
   }
 
   /** A WATCH, without its header. */
-  ByteBuffer frame(long group, long after, boolean isFromNow, int creditBytes, boolean mayFilter) {
+  ByteBuffer frame(long group, long after, boolean isFromNow, int creditBytes) {
     int payload = ClientFrame.HEADER_BYTES;
     int keyEnd = payload + WatchFrames.KEY + key.length;
-    boolean hasToken = mayFilter && token != 0;
+    boolean hasToken = token != 0;
     ByteBuffer frame =
         hasToken
             ? ByteBuffer.allocate(keyEnd + Long.BYTES).putLong(keyEnd, token)

@@ -7,7 +7,6 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,9 +36,6 @@ final class WatchStream extends WatchCore.Sleeper {
   private @Nullable Place place;
 
   private boolean hasBegun;
-
-  /** False once a node has rejected the WATCH, as servers before 0.3.0 reject a ticket. */
-  private boolean mayFilter = true;
 
   /** Its version when the {@link LagCheck} asked. The answer cannot be lower. */
   private long checkedVersion;
@@ -181,7 +177,7 @@ final class WatchStream extends WatchCore.Sleeper {
     ask(
         at,
         ClientCommand.WATCH,
-        inbox.request.frame(group, place.version(), isFromNow, at.creditBytes, mayFilter));
+        inbox.request.frame(group, place.version(), isFromNow, at.creditBytes));
     at.sequence = at.asked;
   }
 
@@ -305,7 +301,6 @@ final class WatchStream extends WatchCore.Sleeper {
     if (answer == ClientAnswer.ERROR) {
       String message = AnswerCodec.text(frame, payload, length - PAYLOAD);
       leave(at, link.address + ": " + message);
-      mayFilter &= message == null || !ErrorWord.MALFORMED.matches(message);
       if (message != null && ErrorCause.NOT_ALLOWED.matches(message)) {
         subscription.end(new End(message));
       }

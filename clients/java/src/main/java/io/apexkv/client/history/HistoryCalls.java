@@ -163,7 +163,7 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
 
   /**
    * Lets reads in flight at this revision or later continue for one more grace period, unless
-   * theirs is over. It needs level 4. Yields the compact revision.
+   * theirs is over. Yields the compact revision.
    */
   public void hold(long revision, HistoryCallback<Long> then) {
     ask(

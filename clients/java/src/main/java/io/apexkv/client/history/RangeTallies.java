@@ -49,11 +49,10 @@ final class RangeTallies {
     this.then = then;
   }
 
-  /** Whether a request may succeed without tallies: below level 3, or at a size limit. */
+  /** Whether a request may succeed without tallies, because they exceed a size limit. */
   static boolean areRefused(HistoryFailure failure) {
     return failure.reason() == HistoryFailure.Reason.FAILED
-        && (ErrorWord.UNSUPPORTED.matches(failure.message())
-            || ErrorWord.TOO_LARGE.matches(failure.message()));
+        && ErrorWord.TOO_LARGE.matches(failure.message());
   }
 
   void begin() {

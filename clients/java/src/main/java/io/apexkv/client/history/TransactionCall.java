@@ -1,8 +1,6 @@
 package io.apexkv.client.history;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
 import java.util.ArrayList;
@@ -74,10 +72,6 @@ final class TransactionCall {
             failure -> {
               if (hasTallies && RangeTallies.areRefused(failure)) {
                 submit(withoutTallies, withoutTallies);
-              } else if (isLong
-                  && RangeTallies.areRefused(failure)
-                  && ErrorWord.UNSUPPORTED.matches(failure.message())) {
-                then.failed(HistoryFailure.failed(ErrorCause.TOO_MANY_STEPS.message()));
               } else {
                 then.failed(failure);
               }

@@ -59,13 +59,13 @@ public final class AnswerFrames {
       int sequence, int node, int partitions, int groups, int leader, List<String> members) {
     ByteBuffer payload = ByteBuffer.allocate(8192);
     payload.putShort((short) 2).putShort((short) 0);
-    payload.putInt(88 + 4 + "direct".length() + 8).putLong(0xA).putLong(0xB);
+    payload.putInt(88 + 4 + "direct".length() + 16).putLong(0xA).putLong(0xB);
     payload.putInt(node).putInt(1 << 24);
     for (long u64 : new long[] {3, 4, 5, 6, 7, 8, 9, 10}) {
       payload.putLong(u64);
     }
     text(payload, "direct");
-    payload.putLong(15);
+    payload.putLong(15).putLong(0);
     payload.putInt(partitions);
     for (int partition = 0; partition < partitions; partition++) {
       payload.putInt(8).putLong(1 + partition % groups);

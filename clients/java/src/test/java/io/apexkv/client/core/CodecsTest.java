@@ -89,7 +89,7 @@ class CodecsTest {
         HEX.parseHex(
             "0002"
                 + "0000"
-                + "0000005F"
+                + "0000006F"
                 + "00000000000000AA"
                 + "00000000000000BB"
                 + "00000002"
@@ -104,6 +104,8 @@ class CodecsTest {
                 + "000000000000000A"
                 + "00000003"
                 + "646972"
+                + "000000000000000F"
+                + "0000000000000010"
                 + "00000002"
                 + "00000008"
                 + "0000000000000001"
@@ -134,10 +136,10 @@ class CodecsTest {
             4,
             5,
             6,
-            0,
+            15,
             new NodeMetrics(7, 8, 9, 10),
             "dir",
-            new Placement(new long[] {1, 1}),
+            new Placement(new long[] {1, 1}, 16),
             List.of(new ClusterDescription.Member(2, "a:1")),
             List.of(
                 new ClusterDescription.GroupStatus(
@@ -197,7 +199,7 @@ class CodecsTest {
         DescriptionCodec.decode(
             frame, ClientFrame.HEADER_BYTES, frame.capacity() - ClientFrame.HEADER_BYTES);
     assertNotNull(expected);
-    assertEquals(15, expected.snapshotBytes(), "the last field that this version knows");
+    assertEquals(15, expected.snapshotBytes());
     assertEquals(expected, DescriptionCodec.decode(longer, 0, longer.position()));
   }
 
@@ -212,7 +214,7 @@ class CodecsTest {
     ByteBuffer frame = AnswerFrames.description(1, 16, 1, 1, List.of("n1:1"));
     int length = frame.capacity() - ClientFrame.HEADER_BYTES;
     int offset = ClientFrame.HEADER_BYTES;
-    int partitions = offset + 4 + 4 + 88 + 4 + "direct".length() + 8;
+    int partitions = offset + 4 + 4 + 88 + 4 + "direct".length() + 16;
     assertEquals(16, frame.getInt(partitions));
     for (int lie : new int[] {Integer.MAX_VALUE, -1}) {
       frame.putInt(partitions, lie);
