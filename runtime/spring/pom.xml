@@ -76,11 +76,10 @@
       <version>${shedlock.version}</version>
       <optional>true</optional>
     </dependency>
-    <!-- The test kit of ShedLock 6 runs on both major versions that the starter supports. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-test-support</artifactId>
-      <version>6.6.1</version>
+      <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
