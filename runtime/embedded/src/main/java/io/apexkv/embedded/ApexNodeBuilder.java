@@ -6,7 +6,6 @@ import io.apexkv.client.core.Address;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -118,7 +117,11 @@ public final class ApexNodeBuilder {
     return this;
   }
 
-  /** Caps the cluster's feature level, so that an upgrade can be rolled back. Default: no cap. */
+  /**
+   * Caps the cluster's feature level, so that an upgrade can be rolled back. Default: no cap.
+   *
+   * @throws IllegalArgumentException if the level is below 4
+   */
   public ApexNodeBuilder holdLevel(int level) {
     compatibility = new Compatibility(level);
     return this;
@@ -139,7 +142,7 @@ public final class ApexNodeBuilder {
 
   /**
    * Lets transactions span {@link #partitions}. The setting is cluster-wide and permanent. {@link
-   * #start} waits for it, so upgrade all members to level 3 first. Default: unchanged.
+   * #start} waits for it. Default: unchanged.
    */
   public ApexNodeBuilder crossPartitionTransactions() {
     crossPartitionTransactions = true;
@@ -170,11 +173,6 @@ public final class ApexNodeBuilder {
     if (!members.isEmpty() && !members.contains(address)) {
       throw new IllegalArgumentException(
           "the address " + address + " must be one of the members " + members);
-    }
-    if (crossPartitionTransactions
-        && !FeatureGate.CROSS_PARTITION_TRANSACTIONS.isOpenAt(compatibility.heldLevel())) {
-      throw new IllegalArgumentException(
-          "crossPartitionTransactions needs level 3; raise holdLevel");
     }
     requireSlf4j2();
     try {

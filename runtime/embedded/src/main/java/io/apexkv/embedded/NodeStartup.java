@@ -21,11 +21,9 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.net.ClusterKeys;
-import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.MetadataFiles;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -107,8 +105,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   }
 
   private ApexNode launch() throws StartRefused, IOException, InterruptedException {
-    boolean isNew = Bootstrap.isNeeded(options.directory);
-    if (isNew) {
+    if (Bootstrap.isNeeded(options.directory)) {
       var first =
           new NodeLauncher.FirstStart(options.partitions, "", options.members.isEmpty(), null, "");
       NodeLauncher.bootstrap(this, first, reason -> waitForMembers(NAMES.rewrite(reason)));
@@ -121,7 +118,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
         keepWaiting("the cluster does not know its new address. Start a majority of the members.");
         Thread.sleep(POLL_INTERVAL);
       }
-      awaitLeader(node, settings.localAddress(), isNew && !JoinFiles.isComplete(options.directory));
+      awaitLeader(node, settings.localAddress());
       awaitReady(node);
       if (options.crossPartitionTransactions) {
         enableTransactions(settings);
@@ -240,17 +237,14 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
     failIfLate(earlierReason.isEmpty() ? reason : reason + " Before that: " + earlierReason);
   }
 
-  /** A new cluster also has to leave level 0, which it shows by getting an incarnation. */
-  private void awaitLeader(ApexNode node, String localAddress, boolean isNewCluster)
-      throws InterruptedException {
-    boolean awaitsLevel =
-        isNewCluster && FeatureGate.IDENTITY.isOpenAt(options.compatibility.heldLevel());
+  /** Also waits for the incarnation, which the first leader of a new cluster writes. */
+  private void awaitLeader(ApexNode node, String localAddress) throws InterruptedException {
     CompletableFuture<Void> terminated = node.terminated();
     while (true) {
       try {
         if (CompletableFuture.anyOf(terminated, node.client().describeAsync(localAddress)).get()
                 instanceof ClusterDescription state
-            && isServing(state, awaitsLevel)) {
+            && isServing(state)) {
           return;
         }
         keepWaiting(
@@ -318,12 +312,12 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
     }
   }
 
-  private static boolean isServing(ClusterDescription state, boolean awaitsLevel) {
+  private static boolean isServing(ClusterDescription state) {
     boolean hasIncarnation =
         state.incarnation() != 0 && state.incarnation() != ClusterDescription.NOT_KNOWN_YET;
     return state.state() == ClusterDescription.State.SERVING
         && state.groups().stream().allMatch(group -> group.leader() != 0)
-        && (hasIncarnation || !awaitsLevel);
+        && hasIncarnation;
   }
 
   /** Logs each new reason. A change of numbers, as during catch-up, is no new reason. */

@@ -1,6 +1,7 @@
 package io.apexkv.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,7 +77,20 @@ class ApexNodeTest {
     try (ApexNode node = builder.start()) {
       assertTrue(node.client().transact(new Transaction().put("a", "1").put("b", "2")).succeeded());
     }
-    assertThrows(IllegalArgumentException.class, builder.holdLevel(2)::start);
+  }
+
+  @Test
+  void aLevelBelow4IsRefusedBeforeAnythingIsWritten() {
+    Path data = directory.resolve("data");
+    String message =
+        assertThrows(
+                IllegalArgumentException.class, () -> ApexNode.builder(data).holdLevel(3).start())
+            .toString();
+    assertTrue(message.contains("level") && message.contains("4"), message);
+    assertFalse(Files.exists(data));
+    try (ApexNode node = ApexNode.builder(data).holdLevel(4).start()) {
+      node.client().history("config").create();
+    }
   }
 
   @Test

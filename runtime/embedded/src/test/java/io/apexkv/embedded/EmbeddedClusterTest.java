@@ -250,7 +250,7 @@ class EmbeddedClusterTest {
   void leaveThrowsIfAnotherMemberStopsMeanwhile() throws Exception {
     List<ApexNode> nodes = AdminClient.fanOut(List.of(0, 1, 2), i -> start(plainMember(i, "data")));
     new MapClient(addresses, Duration.ofMinutes(1))
-        .await("leave level 0", map -> map.incarnation() != 0);
+        .await("get an incarnation", map -> map.incarnation() != 0);
     NodeDialer stopping =
         NodeDialer.PLAIN.through(
             at -> {
