@@ -4,7 +4,6 @@ import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.access.PeerPortRisk;
 import java.util.concurrent.CompletionException;
@@ -13,8 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports how far etcd's authentication protects a peer port without TLS, in the log and INFO.
- * Closes the port if authentication was enabled or imported before the cluster's level allowed
- * that.
+ * Closes the port if a user table that was stored below level 4 marks that as pending.
  */
 record PeerPortMonitor(ClusterLink link, AuthState node) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPortMonitor.class);
@@ -42,8 +40,7 @@ record PeerPortMonitor(ClusterLink link, AuthState node) {
   private void closeIfDue() {
     int keyspace = link.keyspace();
     LeaderStatus status = link.leaderStatus();
-    if (FeatureGate.CLOSED_PEER_PORT.isOpenAt(status.level())
-        && (status.usersVersion() == 0 || ClosedPort.isPending(status.users(), keyspace))) {
+    if (status.usersVersion() == 0 || ClosedPort.isPending(status.users(), keyspace)) {
       try {
         link.changeUsers(
                 table ->

@@ -337,8 +337,8 @@ class EtcdCopyEndToEndTest {
     etcdctl("auth enable");
     Path saved = place.resolve("saved.db");
     etcdctl("--user=root:top snapshot save " + saved);
-    AtomicInteger refusals = new AtomicInteger(2);
-    EtcdCopier.UserWriter belowLevel4 =
+    AtomicInteger refusals = new AtomicInteger(1);
+    EtcdCopier.UserWriter refusesOnce =
         (_, change) -> {
           if (refusals.getAndDecrement() > 0) {
             throw new UserMistake("the cluster refuses.", "");
@@ -347,10 +347,11 @@ class EtcdCopyEndToEndTest {
         };
     EtcdCopier.Copied copied =
         EtcdCopier.loadSnapshot(
-            saved, new EtcdCopier.Target(client::submit, belowLevel4, "closed"), (_, _, _) -> {});
+            saved, new EtcdCopier.Target(client::submit, refusesOnce, "closed"), (_, _, _) -> {});
     assertTrue(copied.warnings().toString().contains("root as the only user"));
     assertTrue(authOf("closed").isEnabled());
-    assertEquals(List.of("root"), authOf("closed").lostPasswords());
+    assertEquals(1, authOf("closed").users().size());
+    assertEquals(List.of(), authOf("closed").lostPasswords());
   }
 
   @Test

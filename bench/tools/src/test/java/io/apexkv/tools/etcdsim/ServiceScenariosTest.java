@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single stories of the etcd services, whose timing is exact in the simulator. */
 class ServiceScenariosTest {
@@ -129,10 +130,9 @@ class ServiceScenariosTest {
 
   /** Root attaches a protected key a little later each time, while a guest uses root's lease. */
   @ParameterizedTest
-  @CsvSource({"3, revoke, false", "4, revoke, true", "3, list, true", "4, put, true"})
-  void aGuestNeverUsesALeaseWithAProtectedKey(int level, String use, boolean maySucceed) {
+  @ValueSource(strings = {"revoke", "list", "put"})
+  void aGuestNeverUsesALeaseWithAProtectedKey(String use) {
     Simulation sim = new Simulation(1);
-    sim.level = level;
     Guests.enableAuth(sim);
     Set<Status.Code> codes = new HashSet<>();
     for (long lease = 1; lease <= 60; lease++) {
@@ -147,8 +147,7 @@ class ServiceScenariosTest {
       assertTrue(revisions[0] < revisions[1], "the guest has used lease " + lease);
       codes.add(call.endStatus().getCode());
     }
-    assertEquals(maySucceed, codes.remove(Status.Code.OK));
-    assertEquals(Set.of(Status.Code.PERMISSION_DENIED), codes);
+    assertEquals(Set.of(Status.Code.OK, Status.Code.PERMISSION_DENIED), codes);
   }
 
   private static SimulatedCall<?, ?> useLease(

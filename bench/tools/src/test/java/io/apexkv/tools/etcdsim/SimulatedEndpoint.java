@@ -166,8 +166,7 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
   }
 
   private LeaderStatus statusAt(long askedNanos) {
-    return new LeaderStatus(
-        askedNanos, 1, 1, 0, 0, sim.users, sim.usersVersion, sim.level, List.of());
+    return new LeaderStatus(askedNanos, 1, 1, 0, 0, sim.users, sim.usersVersion, List.of());
   }
 
   @Override

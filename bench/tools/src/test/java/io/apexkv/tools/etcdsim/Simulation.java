@@ -10,7 +10,6 @@ import io.apexkv.etcd.service.EtcdCaller;
 import io.apexkv.junit.ClusterInternals;
 import io.apexkv.junit.Faults;
 import io.apexkv.junit.SimulatedCluster;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.world.World;
@@ -51,9 +50,6 @@ final class Simulation {
   UserTable users = UserTable.OPEN;
 
   long usersVersion;
-
-  /** The level that the endpoints see. */
-  int level = Compatibility.PROGRAM_LEVEL;
 
   /** Set once the faults are over. Clients then finish their work. */
   boolean isEnding;

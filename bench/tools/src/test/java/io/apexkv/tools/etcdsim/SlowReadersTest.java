@@ -53,9 +53,8 @@ class SlowReadersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4, 25, OK", "3, 25, OUT_OF_RANGE", "4, 620, OUT_OF_RANGE"})
-  void aRangeOutlastsACompactionForTenMinutes(int level, long seconds, Status.Code code) {
-    sim.level = level;
+  @CsvSource({"25, OK", "620, OUT_OF_RANGE"})
+  void aRangeOutlastsACompactionForTenMinutes(long seconds, Status.Code code) {
     List<RangeResponse> replies = new ArrayList<>();
     var call = endpoint.call(KVGrpc.getRangeMethod(), ROOT, RANGE);
     call.onReply = replies::add;

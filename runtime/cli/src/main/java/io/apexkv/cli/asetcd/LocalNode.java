@@ -1,6 +1,5 @@
 package io.apexkv.cli.asetcd;
 
-import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.cli.users.UserClient;
 import io.apexkv.client.ApexClient;
@@ -41,12 +40,6 @@ record LocalNode(String address) {
         Thread.sleep(ClusterLink.POLL_INTERVAL);
       }
     }
-  }
-
-  int level() {
-    return new MapClient(List.of(address), TIMEOUT)
-        .await("read the cluster map", _ -> true)
-        .level();
   }
 
   List<HistoryName> keyspaces() throws IOException {

@@ -36,9 +36,8 @@ record LostAuthRecovery(LocalNode node, String keyspace) {
           "the user 'default' has no permissions, so this member needs peer TLS.",
           "Start it with https peer URLs and its peer certificate.");
     }
-    int level = node.level();
     Optional<Integer> id = served(node.keyspaces());
-    var _ = users.change(table -> protect(table, id, level));
+    var _ = users.change(table -> protect(table, id));
     LOG.warn(
         id.isEmpty()
             ? "the users and the keyspace were lost, so authentication is disabled"
@@ -53,10 +52,10 @@ record LostAuthRecovery(LocalNode node, String keyspace) {
         .map(HistoryName::id);
   }
 
-  private static UserTable protect(UserTable lost, Optional<Integer> keyspace, int level) {
+  private static UserTable protect(UserTable lost, Optional<Integer> keyspace) {
     UserTable open = lost.with(lost.users().getFirst().withRoles(List.of(UserTable.ADMIN.name())));
     return keyspace
-        .map(id -> ClosedPort.follow(EtcdAuth.of(open, id).enabled().applyTo(open, id), id, level))
+        .map(id -> ClosedPort.follow(EtcdAuth.of(open, id).enabled().applyTo(open, id), id))
         .orElse(open);
   }
 }

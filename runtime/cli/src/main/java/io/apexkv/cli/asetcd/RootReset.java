@@ -7,7 +7,6 @@ import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,10 +51,7 @@ record RootReset(Path directory, LocalNode node, String keyspace) {
             .filter(each -> each.name().equals(keyspace))
             .findAny()
             .map(HistoryName::id);
-    Secret hash =
-        FeatureGate.ETCD_USERS.isOpenAt(node.level())
-            ? Secrets.ofBcrypt(password, Secrets.BCRYPT_COST)
-            : Secrets.ofPassword(password, Secrets.PASSWORD_ROUNDS);
+    Secret hash = Secrets.ofBcrypt(password, Secrets.BCRYPT_COST);
     List<Secret> secrets = List.of(hash, Secrets.ofToken(Secrets.tokenOf(hash, password)));
     var _ = node.users().change(table -> table.with(rootOf(table, id).withSecrets(secrets)));
   }

@@ -16,10 +16,8 @@ import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.OutageLogger;
 import io.apexkv.etcd.member.MemberTable;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
@@ -90,17 +88,11 @@ final class SnapshotRestore {
 
   /** False if this member is not the leader. */
   private boolean tryImport(HistorySender cluster) throws IOException {
-    MapReport report;
     try (NodeConnection own = AdminClient.of(node, ClusterClient.RESPONSE_TIMEOUT).connect()) {
       GroupReport group = own.group(RevisionKeys.GROUP);
       if (group == null || group.leader() != own.describe().node()) {
         return false;
       }
-      report = own.map();
-    }
-    if (FeatureGate.ETCD_USERS.isOpenAt(report.programLevel())
-        && !report.map().allows(FeatureGate.ETCD_USERS)) {
-      throw new IOException("etcd's users need a level that the cluster has not reached");
     }
     if (!Files.exists(RestoredDirectory.databaseIn(directory))) {
       throw new UserMistake(
@@ -110,9 +102,8 @@ final class SnapshotRestore {
     LOG.info("imports the snapshot in '{}'", directory);
     LeaseKeeper keeper = leases == null ? LeaseKeeper.start(cluster, keyspace) : leases;
     leases = keeper;
-    int level = report.map().level();
     EtcdCopier.UserWriter users =
-        (id, change) -> changeUsers(table -> ClosedPort.follow(change.apply(table), id, level));
+        (id, change) -> changeUsers(table -> ClosedPort.follow(change.apply(table), id));
     EtcdCopier.Copied copied =
         EtcdCopier.restore(directory, new EtcdCopier.Target(cluster, users, keyspace));
     copied.warnings().forEach(LOG::warn);

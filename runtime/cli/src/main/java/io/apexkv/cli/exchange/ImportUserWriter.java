@@ -23,13 +23,12 @@ record ImportUserWriter(ClusterConnection cluster, boolean ownsPeerPort)
   @Override
   public void change(int keyspace, UnaryOperator<UserTable> change) throws IOException {
     List<Integer> live = cluster.histories().names().stream().map(HistoryName::id).toList();
-    int level = cluster.map().level();
     write(
         table -> {
           UserTable next =
               change.apply(live.contains(keyspace) ? EtcdAuth.withoutDropped(table, live) : table);
           return ownsPeerPort && ClosedPort.of(next) == null
-              ? ClosedPort.follow(next, keyspace, level)
+              ? ClosedPort.follow(next, keyspace)
               : next;
         });
   }
@@ -37,8 +36,7 @@ record ImportUserWriter(ClusterConnection cluster, boolean ownsPeerPort)
   @Override
   public void beforeOpen(int keyspace) throws IOException {
     if (ownsPeerPort) {
-      int level = cluster.map().level();
-      write(table -> ClosedPort.follow(table, keyspace, level));
+      write(table -> ClosedPort.follow(table, keyspace));
     }
   }
 

@@ -23,7 +23,6 @@ import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.Secrets;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleRevokePermissionRequest;
@@ -68,7 +67,6 @@ class EndpointLoginTest {
   static void start() throws Exception {
     own = NodeWithEndpoint.plain(directory);
     likeEtcd = own.anotherEndpoint(new AuthSettings(false, 4, Duration.ZERO, true));
-    eventually(() -> FeatureGate.ETCD_USERS.isOpenAt(own.link.leaderStatus().level()));
     Role.Builder role = Role.newBuilder().setName(bytes("app"));
     for (String key : List.of("a", "b")) {
       role.addKeyPermissionBuilder()

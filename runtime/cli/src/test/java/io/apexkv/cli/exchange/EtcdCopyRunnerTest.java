@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.status.Reachable;
@@ -55,9 +54,6 @@ class EtcdCopyRunnerTest {
         RunningNode.formatted(directory.resolve("data"), 1, RunningNode.members(1), 1);
     node = RunningNode.start(settings);
     node.node.logins().setEtcdKeyspace("etcd");
-    while (!AdminClient.of(settings.localAddress(), TIMEOUT).info().contains("cluster_level:4")) {
-      Thread.sleep(50);
-    }
 
     access = new ClusterConnection(Reachable.at(List.of(settings.localAddress())), TIMEOUT);
     access.client().history("source").create();

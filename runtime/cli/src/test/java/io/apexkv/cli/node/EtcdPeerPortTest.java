@@ -43,11 +43,8 @@ class EtcdPeerPortTest {
       cluster.apex(GET).printed("swordfish");
       Deployment.await(() -> cluster.apex("status").says("run 'etcdctl auth enable' again"));
 
-      Deployment.await(
-          () -> { // the level rises in the background
-            cluster.call(first, "auth/enable", "{}");
-            return cluster.apex(GET).says("may not read");
-          });
+      cluster.call(first, "auth/enable", "{}");
+      cluster.apex(GET).said("may not read");
       Deployment.await(() -> cluster.apex("status").says("can pose as a member"));
       String file = root.resolve("backup").toString();
       cluster.apex("backup", file).ended(64);

@@ -15,7 +15,6 @@ import io.apexkv.client.core.Address;
 import io.apexkv.console.shell.Subprocess;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.server.node.Opened;
@@ -105,7 +104,7 @@ class EtcdRunbookTest {
   }
 
   @Test
-  void anEarlyAuthEnableClosesThePeerPort() throws Exception {
+  void aStoredPendingMarkerClosesThePeerPort() throws Exception {
     RunbookMember sole = members(null, "a").getFirst();
     sole.start(sole.initialFlags(List.of(sole)));
     sole.awaitCtl("put secret swordfish");
@@ -120,8 +119,9 @@ class EtcdRunbookTest {
       int keyspace = link.keyspace();
       RoleRow enabled = new RoleRow(EtcdNames.authEnabled(keyspace), List.of());
       NodeConnector.configure(_ -> NodeDialer.PLAIN.asMember());
-      // What 'auth enable' writes just before the level rises.
-      users.change(table -> ClosedPort.follow(table.with(enabled), keyspace, 3));
+      // What 'auth enable' has stored in 0.3.0 below level 4.
+      RoleRow pending = new RoleRow("etcd" + keyspace + "-peer-port-closing", List.of());
+      users.change(table -> table.with(enabled).with(pending));
     } finally {
       NodeConnector.configure(_ -> NodeDialer.PLAIN);
     }

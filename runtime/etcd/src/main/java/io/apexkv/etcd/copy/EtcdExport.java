@@ -67,7 +67,7 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
       warnings.add(
           "The passwords of these users work after a restore on ApexKV, but not on etcd: "
               + Printable.of(String.join(", ", auth.passwordsUnknownToEtcd()))
-              + ". Before a move to etcd, log in once as each user at level 4, or set a password of"
+              + ". Before a move to etcd, log in once as each user, or set a password of"
               + " at most 72 bytes. Then save again.");
     }
     return warnings;

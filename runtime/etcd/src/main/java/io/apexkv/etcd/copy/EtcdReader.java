@@ -150,7 +150,7 @@ final class EtcdReader implements EtcdSource, AutoCloseable {
       }
     } catch (StatusRuntimeException failed) {
       Status.Code code = failed.getStatus().getCode();
-      if (code == Status.Code.UNIMPLEMENTED) { // an endpoint before version 0.2.0
+      if (code == Status.Code.UNIMPLEMENTED) { // a server without etcd's Auth service
         return EtcdAuth.NONE;
       }
       if (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes etcd's users into a cluster's user table. If the cluster refuses them, it writes fewer,
- * and never opens what the source protects: first only root, and then root without a password.
+ * Writes etcd's users into a cluster's user table. If the cluster refuses them, it writes only
+ * root, so it never opens what the source protects.
  */
 final class UserImport {
 
@@ -74,14 +74,7 @@ final class UserImport {
     auth.users().stream()
         .filter(user -> user.getName().equals(ROOT))
         .forEach(user -> root.setPassword(user.getPassword()));
-    try {
-      write(new EtcdAuth(List.of(root.build()), List.of(), true), keyspace, precondition);
-    } catch (UserMistake refused) {
-      if (refused.exitCode() != ExitCodes.WRONG_USE) {
-        throw refused;
-      }
-      write(CLOSED, keyspace, precondition); // below level 4, the table can't hold etcd's hashes
-    }
+    write(new EtcdAuth(List.of(root.build()), List.of(), true), keyspace, precondition);
     warnings.add("Authentication stays enabled, with root as the only user.");
   }
 

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * What the etcd services need of their cluster. {@link ClusterLink} reaches a real one, and tests a
- * simulated one. Thread-safe, and only {@link #currentLevel} blocks.
+ * simulated one. Thread-safe, and no method blocks.
  */
 public interface ClusterAccess {
 
@@ -27,11 +27,6 @@ public interface ClusterAccess {
 
   /** The latest leader status, normally refreshed several times a second. */
   LeaderStatus leaderStatus();
-
-  /** The cluster's level, which may have risen since the last {@link #leaderStatus}. */
-  default int currentLevel() {
-    return leaderStatus().level();
-  }
 
   LeaderTimeouts timeouts();
 

@@ -1,7 +1,5 @@
 package io.apexkv.etcd.link;
 
-import io.apexkv.admin.AdminClient;
-import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
@@ -16,14 +14,10 @@ import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.MapReport;
-import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
@@ -181,27 +175,6 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   @Override
   public LeaderStatus leaderStatus() {
     return poll.status();
-  }
-
-  /** Asks the map's leader, unless the polled level has all features of etcd's users. */
-  @Override
-  public int currentLevel() {
-    int polled = leaderStatus().level();
-    MapReport near = FeatureGate.ETCD_USERS.isOpenAt(polled) ? null : mapAt(lastResponder());
-    if (near == null) {
-      return polled;
-    }
-    ServerRow leader = near.map().server(near.mapLeader());
-    MapReport far = leader == null ? null : mapAt(leader.address());
-    boolean isSameCluster =
-        far != null && far.map().identity().lineage() == near.map().identity().lineage();
-    return Math.max(polled, (far != null && isSameCluster ? far : near).map().level());
-  }
-
-  private static @Nullable MapReport mapAt(String address) {
-    return AdminClient.of(address, LeaderPoller.RESPONSE_TIMEOUT)
-        .tryCall(NodeConnection::map)
-        .orElse(null);
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +38,6 @@ final class LeaderPoller implements AutoCloseable {
   /** The cluster that {@link #status} belongs to. */
   private volatile @Nullable ToldIdentity identity;
 
-  private int level;
   private int leader;
 
   /**
@@ -150,9 +148,6 @@ final class LeaderPoller implements AutoCloseable {
       throw new IOException("the node does not know its users yet");
     }
     boolean isOtherCluster = isOtherCluster(ToldIdentity.of(description));
-    if (isOtherCluster || !FeatureGate.ETCD_USERS.isOpenAt(level)) { // a level never falls
-      level = nodes.connection().map().map().level();
-    }
     nodes.useMembers(description);
     synchronized (this) {
       LeaderStatus last = status;
@@ -169,7 +164,6 @@ final class LeaderPoller implements AutoCloseable {
               group.applied(),
               report.table(),
               report.version(),
-              level,
               nodes.addresses());
     }
   }

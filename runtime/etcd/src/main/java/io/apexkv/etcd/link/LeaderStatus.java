@@ -10,7 +10,6 @@ import java.util.List;
  * @param askedNanos when the users were requested, by the clock of the services
  * @param cluster a positive hash of the cluster id
  * @param index the commit index
- * @param level the cluster's level
  * @param nodes the addresses of the seeds and of all servers
  */
 public record LeaderStatus(
@@ -21,19 +20,10 @@ public record LeaderStatus(
     long appliedIndex,
     UserTable users,
     long usersVersion,
-    int level,
     List<String> nodes) {
 
   LeaderStatus withUsers(UserReport report) {
     return new LeaderStatus(
-        askedNanos,
-        cluster,
-        term,
-        index,
-        appliedIndex,
-        report.table(),
-        report.version(),
-        level,
-        nodes);
+        askedNanos, cluster, term, index, appliedIndex, report.table(), report.version(), nodes);
   }
 }

@@ -15,7 +15,6 @@ import io.apexkv.etcd.link.StartupRetry;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.meter.NodeMeters;
 import java.io.IOException;
@@ -134,7 +133,7 @@ public final class LocalMember implements AutoCloseable {
             .ofServer(settings.server)
             .filter(own -> own.name().isEmpty() && own.state() == ClusterMember.State.VOTER)
             .isPresent();
-    if (settings.ownsCluster && isNewVoter && table.canAllVote() && !table.votes(settings.server)) {
+    if (settings.ownsCluster && isNewVoter && !table.votes(settings.server)) {
       throw new IOException("this member is catching up, and has no vote yet");
     }
   }
@@ -181,15 +180,6 @@ public final class LocalMember implements AutoCloseable {
         WithheldServers.of(description, report.map()).stream()
             .anyMatch(server -> server.node() == member.server());
     return isWithheld ? member.unreachableClientUrls() : member.clientUrls();
-  }
-
-  /**
-   * Whether enabling authentication closes the peer port, at this level or at one that the node
-   * offers.
-   */
-  public boolean closesPeerPort(int level) {
-    return settings.ownsCluster
-        && FeatureGate.CLOSED_PEER_PORT.isOpenAt(Math.max(level, report.programLevel()));
   }
 
   /** This node's alarms at the last poll. */

@@ -10,7 +10,6 @@ import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.member.ClusterMember.State;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.node.RemovalMarker;
 import io.etcd.jetcd.api.AlarmMember;
@@ -132,10 +131,7 @@ public record MemberAdmin(LocalMember local) {
     if (!table.votes(target)) {
       throw MemberTable.error(Status.FAILED_PRECONDITION, "bad leader transferee");
     }
-    long[] request =
-        table.map().allows(FeatureGate.URGENT_TRANSFERS)
-            ? new long[] {RevisionKeys.GROUP, target, 1 /* urgent */}
-            : new long[] {RevisionKeys.GROUP, target};
+    long[] request = {RevisionKeys.GROUP, target, 1 /* urgent */};
     AdminClient node = AdminClient.of(local.settings().address(), LocalMember.NODE_TIMEOUT);
     await(
         () -> {

@@ -8,7 +8,6 @@ import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Configuration;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -25,8 +24,8 @@ import java.util.Set;
  *
  * <p>The quorum is always etcd's. When a cluster grows to an even size, the policy's minimum of
  * voters gives the last member a vote. When it shrinks to an even size, the removed member stops,
- * and keeps its place until it has a successor. From level 4 on, the first learner or other removal
- * makes the policy list the voters. No place stays vacant after that.
+ * and keeps its place until it has a successor. The first learner or other removal makes the policy
+ * list the voters. No place stays vacant after that.
  *
  * @param live the servers that the reporting node is connected to, and that node
  * @param rows includes removed members whose servers are still in the map
@@ -177,8 +176,7 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
     }
     List<Integer> voters = voters();
     // All founders vote anyway, and a changed map would start to move leaders.
-    boolean setsMinimum =
-        !listsVoters() && map.allows(FeatureGate.MIN_VOTERS) && !map.isAsFounded();
+    boolean setsMinimum = !listsVoters() && !map.isAsFounded();
     return new ClusterMap.Policy(
         copies,
         map.policy().deadAfterMillis(),
@@ -200,8 +198,7 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
 
   /** Whether the map must still learn who votes, because a learner comes or a member leaves. */
   boolean needsVoterList() {
-    return map.allows(FeatureGate.LEARNERS)
-        && map.policy().voters().isEmpty()
+    return map.policy().voters().isEmpty()
         && rows.stream()
             .anyMatch(row -> row.state() == State.LEARNER || row.state() == State.LEAVING);
   }
@@ -219,11 +216,6 @@ public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember>
   public boolean votes(int server) {
     Configuration.Row replica = map.assignment(RevisionKeys.GROUP).reported().onServer(server);
     return replica != null && replica.votes();
-  }
-
-  /** Whether every member can get a vote. Below level 3, the number of voters is always odd. */
-  boolean canAllVote() {
-    return map.allows(FeatureGate.MIN_VOTERS) || joined().size() % 2 == 1;
   }
 
   /** Whether a removed member that is to lose its votes still counts in a quorum. */

@@ -9,9 +9,7 @@ import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
-import io.apexkv.kernel.users.UserRules;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.Secrets;
 import io.etcd.jetcd.api.AuthEnableResponse;
 import io.etcd.jetcd.api.AuthGrpc;
@@ -36,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,25 +72,23 @@ final class AuthService {
         AuthGrpc.getAuthDisableMethod(), (_, users) -> withPeerPort(users.with(users.disable())));
     addPreparedChange(
         AuthGrpc.getUserAddMethod(),
-        (request, level) -> {
+        request -> {
           var secrets =
               ProtocolExtensions.bytes(request, ProtocolExtensions.USER_OPTIONS)
                       .equals(ProtocolExtensions.NO_PASSWORD)
-                  ? secretsOf("", ByteString.EMPTY, level)
+                  ? secretsOf("", ByteString.EMPTY)
                   : secretsOf(
                       request.getPassword(),
-                      ProtocolExtensions.bytes(request, ProtocolExtensions.ADDED_HASH),
-                      level);
+                      ProtocolExtensions.bytes(request, ProtocolExtensions.ADDED_HASH));
           return users -> users.addUser(request.getName(), secrets);
         });
     addPreparedChange(
         AuthGrpc.getUserChangePasswordMethod(),
-        (request, level) -> {
+        request -> {
           var secrets =
               secretsOf(
                   request.getPassword(),
-                  ProtocolExtensions.bytes(request, ProtocolExtensions.CHANGED_HASH),
-                  level);
+                  ProtocolExtensions.bytes(request, ProtocolExtensions.CHANGED_HASH));
           return users -> users.setSecrets(request.getName(), secrets);
         });
     addChange(
@@ -128,15 +125,14 @@ final class AuthService {
    *
    * @param hash a bcrypt hash in base64, which counts if the password is empty
    */
-  private IntFunction<List<Secret>> secretsOf(String password, ByteString hash, int level) {
+  private IntFunction<List<Secret>> secretsOf(String password, ByteString hash) {
     if (password.isEmpty()) {
       return hash.isEmpty() ? _ -> List.of() : secretsOf(hash);
     }
     EtcdErrors.require(password.length() <= Secrets.MAX_BYTES, EtcdErrors.TOO_LARGE);
-    boolean usesBcrypt = FeatureGate.ETCD_USERS.isOpenAt(level) && Secrets.fitsBcrypt(password);
     List<Secret> secrets =
         LoginService.withToken(
-            usesBcrypt
+            Secrets.fitsBcrypt(password)
                 ? Secrets.ofBcrypt(password, served.auth.bcryptCost())
                 : Secrets.ofPassword(password, Secrets.PASSWORD_ROUNDS),
             password);
@@ -157,8 +153,8 @@ final class AuthService {
   }
 
   private UserTable withPeerPort(EtcdUsers users) {
-    return served.local != null && served.local.closesPeerPort(users.level())
-        ? ClosedPort.follow(users.table(), users.keyspace(), users.level())
+    return served.local != null && served.local.settings().ownsCluster()
+        ? ClosedPort.follow(users.table(), users.keyspace())
         : users.table();
   }
 
@@ -228,25 +224,22 @@ final class AuthService {
 
   private <Q extends Message, R extends Message> void addChange(
       MethodDescriptor<Q, R> method, BiFunction<Q, EtcdUsers, UserTable> change) {
-    addPreparedChange(method, (request, _) -> users -> change.apply(request, users));
+    addPreparedChange(method, request -> users -> change.apply(request, users));
   }
 
   /**
-   * @param prepare does slow work, such as password hashing, for the cluster's level. It runs once
-   *     on the worker, before the write's timeout starts; the change that it returns runs for each
-   *     attempt.
+   * @param prepare does slow work, such as password hashing. It runs once on the worker, before the
+   *     write's timeout starts; the change that it returns runs for each attempt.
    */
   private <Q extends Message, R extends Message> void addPreparedChange(
-      MethodDescriptor<Q, R> method,
-      BiFunction<Q, Integer, Function<EtcdUsers, UserTable>> prepare) {
-    registry.add(
-        method, (request, call) -> start(method, call, level -> prepare.apply(request, level)));
+      MethodDescriptor<Q, R> method, Function<Q, Function<EtcdUsers, UserTable>> prepare) {
+    registry.add(method, (request, call) -> start(method, call, () -> prepare.apply(request)));
   }
 
   private <R> void start(
       MethodDescriptor<?, R> method,
       EtcdCall<R> call,
-      IntFunction<Function<EtcdUsers, UserTable>> prepare) {
+      Supplier<Function<EtcdUsers, UserTable>> prepare) {
     call.authorizer().requireRoot();
     EtcdErrors.require(pending.tryAcquire(), EtcdErrors.TOO_MANY_REQUESTS);
     LOG.info("the user '{}' calls {}", call.authorizer().user().name(), method.getBareMethodName());
@@ -255,13 +248,14 @@ final class AuthService {
     call.after(
         CompletableFuture.completedFuture(prepare)
             .thenComposeAsync(
-                atLevel -> {
-                  int level = link.currentLevel();
-                  Function<EtcdUsers, UserTable> change = atLevel.apply(level);
+                slow -> {
+                  Function<EtcdUsers, UserTable> change = slow.get();
                   return link.changeUsers(
                       table -> {
-                        EtcdUsers users = new EtcdUsers(table, keyspace, level);
-                        UserTable next = apply(change, users, call.caller);
+                        // This table may be newer than the one that admitted the call.
+                        EtcdUsers users = new EtcdUsers(table, keyspace);
+                        new CallerAuthorizer(users, call.caller, served.auth).requireRoot();
+                        UserTable next = change.apply(users);
                         revokes.compareAndSet(false, users.isRestrictedBy(next));
                         return next;
                       },
@@ -291,18 +285,5 @@ final class AuthService {
     Duration rest = link.timeouts().freshUsers().minus(ClusterLink.USER_PROPAGATION);
     served.scheduler.schedule(rest, () -> expired.complete(null));
     return expired;
-  }
-
-  /** Runs on the worker, with a table that may be newer than the one that admitted the call. */
-  private UserTable apply(
-      Function<EtcdUsers, UserTable> change, EtcdUsers users, EtcdCaller caller) {
-    new CallerAuthorizer(users, caller, served.auth).requireRoot();
-    UserTable next = change.apply(users);
-    // A node of an older release would not know what to refuse.
-    String problem =
-        UserRules.problemOfLevel(next, Math.max(users.level(), link.leaderStatus().level()));
-    EtcdErrors.require(
-        problem.isEmpty(), Status.FAILED_PRECONDITION.withDescription("apexkv: " + problem));
-    return next;
   }
 }

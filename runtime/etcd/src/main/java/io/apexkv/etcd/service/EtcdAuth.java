@@ -8,7 +8,6 @@ import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.Secrets;
 import io.etcd.jetcd.api.Role;
 import io.etcd.jetcd.api.User;
@@ -41,7 +40,7 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
 
   /** Leaves out roles and permissions that were added with ./apex and are not this keyspace's. */
   public static EtcdAuth of(UserTable table, int keyspace) {
-    EtcdUsers view = viewOf(table, keyspace);
+    EtcdUsers view = new EtcdUsers(table, keyspace);
     int prefix = view.stored("").length();
     List<User> users = new ArrayList<>();
     for (UserRow user : table.users()) {
@@ -74,13 +73,12 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
   }
 
   /**
-   * Replaces a keyspace's etcd users, roles and state of authentication. Idempotent. The result may
-   * need {@link FeatureGate#ETCD_USERS}.
+   * Replaces a keyspace's etcd users, roles and state of authentication. Idempotent.
    *
    * @throws IllegalArgumentException if authentication is enabled without a root
    */
   public UserTable applyTo(UserTable table, int keyspace) {
-    EtcdUsers view = viewOf(table, keyspace);
+    EtcdUsers view = new EtcdUsers(table, keyspace);
     UserTable disabled = view.disable();
     List<RoleRow> nextRoles = new ArrayList<>(disabled.roles());
     nextRoles.removeIf(role -> view.owns(role.name()));
@@ -212,13 +210,13 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
 
   /**
    * Removes the users and roles of dropped keyspaces, which would fill the table. Users with other
-   * roles stay, and so do the roots that own the peer port, now or at level 4.
+   * roles stay, and so do the roots that own a closed or closing peer port.
    */
   public static UserTable withoutDropped(UserTable table, List<Integer> liveKeyspaces) {
     Predicate<String> isDropped =
         name ->
             EtcdNames.isStored(name)
-                && liveKeyspaces.stream().noneMatch(id -> viewOf(table, id).owns(name));
+                && liveKeyspaces.stream().noneMatch(id -> new EtcdUsers(table, id).owns(name));
     ClosedPort port = ClosedPort.of(table);
     List<String> owners =
         table.roles().stream()
@@ -254,9 +252,5 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
         .min(Comparator.comparing(each -> !each.isBcrypt()))
         .map(Secrets::hashOf)
         .orElse("");
-  }
-
-  private static EtcdUsers viewOf(UserTable table, int keyspace) {
-    return new EtcdUsers(table, keyspace, FeatureGate.ETCD_USERS.level());
   }
 }

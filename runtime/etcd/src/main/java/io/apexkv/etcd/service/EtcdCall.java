@@ -12,7 +12,6 @@ import io.apexkv.etcd.link.LeaderStatus;
 import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -423,10 +422,6 @@ final class EtcdCall<R> {
   void markLongLived() {
     EtcdErrors.requireNone(served.termination(caller.needsLeader()));
     served.supervise(this);
-  }
-
-  boolean allows(FeatureGate gate) {
-    return gate.isOpenAt(served.leaderStatus().level());
   }
 
   LeaderTimeouts timeouts() {

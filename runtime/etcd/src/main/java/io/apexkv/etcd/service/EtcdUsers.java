@@ -10,7 +10,6 @@ import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,16 +22,14 @@ import java.util.stream.Stream;
 /**
  * etcd's users and roles of one keyspace, as a view of the cluster's user table. They are stored
  * under {@link EtcdNames}. A change returns the next table, or throws etcd's error.
- *
- * @param level the cluster's level
  */
-record EtcdUsers(UserTable table, int keyspace, int level) {
+record EtcdUsers(UserTable table, int keyspace) {
 
   static final String ROOT = "root";
   private static final Status INVALID = EtcdErrors.invalid("invalid auth management");
 
   EtcdUsers with(UserTable other) {
-    return new EtcdUsers(other, keyspace, level);
+    return new EtcdUsers(other, keyspace);
   }
 
   String stored(String name) {
@@ -42,11 +39,6 @@ record EtcdUsers(UserTable table, int keyspace, int level) {
   /** Whether a stored name is one of this view. */
   boolean owns(String name) {
     return name.startsWith(stored(""));
-  }
-
-  /** Whether new passwords get etcd's hash. */
-  boolean usesBcrypt() {
-    return FeatureGate.ETCD_USERS.isOpenAt(level);
   }
 
   /** etcd's names among stored names, sorted. */

@@ -7,7 +7,6 @@ import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.wire.ByteRange;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -15,8 +14,6 @@ import io.apexkv.kernel.wire.RevisionRow;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -32,8 +29,7 @@ record LeaseAccess(EtcdCall<?> call) {
   void submit(ClientRequest request, Completion then) {
     HistorySender unchecked = call.keyspaceUnchecked().sender();
     RevisionRequest parsed = CallerAuthorizer.parse(request);
-    Set<Long> leases = parsed.owner() == 0 ? Set.of() : leasesOf(parsed.clause());
-    if (leases.isEmpty()) {
+    if (parsed.owner() == 0 || !usesLease(parsed.clause())) {
       unchecked.submit(request, then);
       return;
     }
@@ -41,11 +37,9 @@ record LeaseAccess(EtcdCall<?> call) {
     shared.historyPayload().putInt(RevisionRequest.OWNER_AT, 0);
     if (parsed.clause().kind() == RevisionClause.LEASE) {
       submitChecked(shared, this::mayReadKeys, then);
-    } else if (call.allows(FeatureGate.LEASE_GUARDS)) {
+    } else {
       submitChecked(
           guarded(shared), answer -> !hasStatus(answer, RevisionAnswer.LEASE_GUARDED), then);
-    } else {
-      submitUnguarded(request, shared, then);
     }
   }
 
@@ -57,44 +51,6 @@ record LeaseAccess(EtcdCall<?> call) {
             outcome -> {
               EtcdErrors.require(isAllowed.test(outcome), EtcdErrors.PERMISSION_DENIED);
               then.completed(outcome);
-            });
-  }
-
-  /** Below level 4, the keys are checked before the write. */
-  private void submitUnguarded(ClientRequest owned, ClientRequest shared, Completion then) {
-    RevisionClause clause = CallerAuthorizer.parse(shared).clause();
-    check(
-        leasesOf(clause).iterator(),
-        Permission.WRITE,
-        isAllowed -> {
-          EtcdErrors.require(isAllowed, EtcdErrors.PERMISSION_DENIED);
-          if (clause.kind() == RevisionClause.REVOKE) {
-            revokeOwn(owned, clause.number(), then);
-          } else {
-            call.keyspaceUnchecked().sender().submit(shared, then);
-          }
-        });
-  }
-
-  /** Refuses another user's lease, whose owner could attach a key after the check. */
-  private void revokeOwn(ClientRequest revocation, long lease, Completion then) {
-    call.keyspaceUnchecked()
-        .sender()
-        .submit(
-            revocation,
-            outcome -> {
-              if (call.hasEnded() || !hasStatus(outcome, RevisionAnswer.NO_LEASE)) {
-                then.completed(outcome);
-                return;
-              }
-              call.keyspaceUnchecked()
-                  .lease(
-                      lease,
-                      false,
-                      LeaseService.foundOrMissing(
-                          call,
-                          _ -> call.end(EtcdErrors.PERMISSION_DENIED),
-                          _ -> then.completed(outcome)));
             });
   }
 
@@ -145,8 +101,8 @@ record LeaseAccess(EtcdCall<?> call) {
     out.put((byte) kind).put((byte) options).putLong(number).putInt(0).putLong(0);
   }
 
-  /** Yields whether the caller has a permission on all keys of these leases, unless it is gone. */
-  void check(Iterator<Long> leases, Permission permission, Consumer<Boolean> then) {
+  /** Yields whether the caller may read all keys of these leases, unless it is gone. */
+  void checkReadable(Iterator<Long> leases, Consumer<Boolean> then) {
     if (call.hasEnded()) {
       return;
     }
@@ -163,30 +119,28 @@ record LeaseAccess(EtcdCall<?> call) {
                 lease -> {
                   CallerAuthorizer caller = call.authorizer();
                   if (lease.keys().stream()
-                      .allMatch(key -> caller.mayAccess(permission, KeyInterval.of(key)))) {
-                    check(leases, permission, then);
+                      .allMatch(key -> caller.mayAccess(Permission.READ, KeyInterval.of(key)))) {
+                    checkReadable(leases, then);
                   } else {
                     then.accept(false);
                   }
                 },
-                _ -> check(leases, permission, then)));
+                _ -> checkReadable(leases, then)));
   }
 
-  private static Set<Long> leasesOf(RevisionClause clause) {
-    Set<Long> leases = new TreeSet<>();
-    switch (clause.kind()) {
-      case RevisionClause.LEASE, RevisionClause.RENEW, RevisionClause.REVOKE ->
-          leases.add(clause.number());
+  private static boolean usesLease(RevisionClause clause) {
+    return switch (clause.kind()) {
+      case RevisionClause.LEASE, RevisionClause.RENEW, RevisionClause.REVOKE -> true;
       case RevisionClause.TRANSACT -> {
         RevisionClause step = new RevisionClause();
         for (int done = 0; step.setIn(clause.body(), done); done += step.bytes()) {
           if (step.kind() == RevisionClause.PUT && step.number() != 0) {
-            leases.add(step.number());
+            yield true;
           }
         }
+        yield false;
       }
-      default -> {}
-    }
-    return leases;
+      default -> false;
+    };
   }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.Empty;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryFailure;
 import io.apexkv.client.history.LeaseState;
-import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
@@ -86,9 +85,8 @@ final class LeaseService {
             call.then(
                 all ->
                     new LeaseAccess(call)
-                        .check(
+                        .checkReadable(
                             all.stream().map(LeaseState::id).iterator(),
-                            Permission.READ,
                             isAllowed -> {
                               if (isAllowed) {
                                 found.accept(all);

@@ -110,11 +110,7 @@ final class LoginService {
         secrets.stream()
             .filter(each -> each.kind() == Secret.Kind.PASSWORD)
             .min(Comparator.comparing(each -> !each.isBcrypt()))
-            .orElseGet(
-                () ->
-                    users.usesBcrypt()
-                        ? Secrets.noBcrypt(served.auth.bcryptCost())
-                        : Secrets.noPassword());
+            .orElseGet(() -> Secrets.noBcrypt(served.auth.bcryptCost()));
     // While a hash lacks its digest, a cached token may be one whose digest was removed.
     long version = secrets.size() == 1 ? served.leaderStatus().usersVersion() : 0;
     Secret attempt =
@@ -148,13 +144,12 @@ final class LoginService {
   }
 
   /**
-   * Adds a bcrypt hash to a password of an older release. The old hash and token stay, so
-   * connections, streams and older endpoints are not affected.
+   * Adds a bcrypt hash to a password that has none. The old hash and token stay, so connections and
+   * streams are not affected.
    */
   private void rehashIfOld(UserRow user, String password) {
     Secret old = user.secrets().getFirst();
-    if (!served.users().usesBcrypt()
-        || !Secrets.fitsBcrypt(password)
+    if (!Secrets.fitsBcrypt(password)
         || user.secrets().stream().anyMatch(Secret::isBcrypt)
         || !rehashing.add(old)) {
       return;

@@ -17,7 +17,6 @@ import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,7 +165,7 @@ final class ServiceContext {
   }
 
   EtcdUsers users() {
-    return new EtcdUsers(leaderStatus.users(), keyspace, leaderStatus.level());
+    return new EtcdUsers(leaderStatus.users(), keyspace);
   }
 
   WatchHub hub() {
@@ -344,9 +343,7 @@ final class ServiceContext {
     hub.tick();
     writeThrottle.tick();
     compactor.tick();
-    if (FeatureGate.HISTORY_HOLDS.isOpenAt(leaderStatus.level())) {
-      holds.tick();
-    }
+    holds.tick();
   }
 
   /** Copies the link's keyspace and users, and releases what waits for them. */

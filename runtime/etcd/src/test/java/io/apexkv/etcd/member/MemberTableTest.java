@@ -10,7 +10,6 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Set;
@@ -39,11 +38,6 @@ class MemberTableTest {
         table.live(),
         table.rows(),
         "http://");
-  }
-
-  private static MapChange copies(int count) {
-    return new MapChange.SetPolicy(
-        new ClusterMap.Policy(count, ClusterMap.Policy.DEFAULT_DEAD_AFTER_MILLIS));
   }
 
   private static void assertRefused(String words, Runnable change) {
@@ -80,7 +74,8 @@ class MemberTableTest {
     MemberTable table = without(founded(2, 1, 2), 2);
     assertFalse(table.mustStop(2));
     assertTrue(table.stillNeeds(table.ofServer(2).orElseThrow().id()));
-    assertEquals(List.of(copies(1), new MapChange.Leave(2)), table.pendingChanges());
+    assertEquals(List.of(1), policy(table).voters());
+    assertEquals(new MapChange.Leave(2), table.pendingChanges().getLast());
   }
 
   @Test
@@ -94,7 +89,9 @@ class MemberTableTest {
     assertRefused("unhealthy cluster", () -> without(founded(3, 1, 2), 2));
     assertRefused("not enough started members", () -> without(founded(1, 1), 1));
     MemberTable stillFiveVoters = without(without(founded(5, 1, 2, 3), 5), 4);
-    assertRefused("unhealthy cluster", () -> without(stillFiveVoters, 3));
+    MemberTable twoLeft = without(stillFiveVoters, 3);
+    assertFalse(twoLeft.mustStop(3));
+    assertTrue(twoLeft.stillNeeds(twoLeft.ofServer(3).orElseThrow().id()));
   }
 
   @Test
@@ -107,23 +104,19 @@ class MemberTableTest {
 
   @Test
   void aMemberGetsAReplicaOnceItHasJoined() {
-    MemberTable table = founded(3, 1, 2, 3).add(unstarted("h:4"));
+    MemberTable table = founded(3, 1, 2, 3).add(unstarted("h:4").with(State.VOTER));
     assertEquals(List.of(), table.pendingChanges());
     assertEquals(founded(3, 1, 2, 3), table.remove(42));
-    assertEquals(List.of(copies(5)), joined(table, "h:4").pendingChanges());
+    assertEquals(5, policy(joined(table, "h:4")).copies());
+    assertEquals(4, policy(joined(table, "h:4")).minVoters());
   }
 
   @Test
   void theSecondMemberGetsAVoteWhenItIsPromoted() {
-    MemberTable two = joined(founded(1, 1).add(unstarted("h:4")), "h:4");
-    MemberTable table =
-        new MemberTable(two.map().withLevel(ClusterLevel.THREE), two.live(), two.rows());
-    assertEquals(1, minVoters(table));
-    assertEquals(2, minVoters(table.with(table.member(42).with(State.VOTER))));
-  }
-
-  private static int minVoters(MemberTable table) {
-    return policy(table).minVoters();
+    MemberTable table = joined(founded(1, 1).add(unstarted("h:4")), "h:4");
+    assertEquals(List.of(1), policy(table).voters());
+    table = new MemberTable(table.map().with(policy(table)), table.live(), table.rows());
+    assertEquals(List.of(1, 4), policy(table.with(table.member(42).with(State.VOTER))).voters());
   }
 
   private static ClusterMap.Policy policy(MemberTable table) {
@@ -132,9 +125,7 @@ class MemberTableTest {
 
   @Test
   void theVotersAreListedBeforeALearnerJoins() {
-    MemberTable added = founded(3, 1, 2, 3).add(unstarted("h:4"));
-    MemberTable table =
-        new MemberTable(added.map().withLevel(ClusterLevel.FOUR), added.live(), added.rows());
+    MemberTable table = founded(3, 1, 2, 3).add(unstarted("h:4"));
     assertTrue(table.needsVoterList());
     assertEquals(List.of(1, 2, 3), policy(table).voters());
 
@@ -156,12 +147,7 @@ class MemberTableTest {
 
   @Test
   void aLearnerDoesNotCountWhenAVoterIsRemoved() {
-    MemberTable stopped = joined(founded(2, 1, 2).add(unstarted("h:4")), "h:4");
-    MemberTable table =
-        without(
-            new MemberTable(
-                stopped.map().withLevel(ClusterLevel.FOUR), stopped.live(), stopped.rows()),
-            2);
+    MemberTable table = without(joined(founded(2, 1, 2).add(unstarted("h:4")), "h:4"), 2);
     assertFalse(table.mustStop(2));
     assertEquals(List.of(1), policy(table).voters());
     assertEquals(3, policy(table).copies());

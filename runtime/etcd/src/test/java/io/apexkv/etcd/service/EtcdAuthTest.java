@@ -13,6 +13,7 @@ import io.apexkv.client.history.KeyInterval;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.Grant;
+import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserRules;
 import io.apexkv.kernel.users.UserTable;
@@ -55,7 +56,7 @@ class EtcdAuthTest {
           true);
 
   private final UserTable table = saved.applyTo(UserTable.OPEN, 7);
-  private final EtcdUsers users = new EtcdUsers(table, 7, 4);
+  private final EtcdUsers users = new EtcdUsers(table, 7);
 
   private static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
@@ -92,17 +93,8 @@ class EtcdAuthTest {
   }
 
   @Test
-  void onlyTheNewLevelStoresIt() {
+  void theClusterAcceptsIt() {
     assertEquals("", UserRules.problem(UserTable.OPEN, table));
-    assertEquals("", UserRules.problemOfLevel(table, 4));
-    for (EtcdAuth part :
-        List.of(
-            new EtcdAuth(List.of(), saved.roles(), false),
-            new EtcdAuth(List.of(user("app", HASH)), List.of(), false),
-            new EtcdAuth(List.of(user("a b", "")), List.of(), false))) {
-      assertTrue(
-          UserRules.problemOfLevel(part.applyTo(UserTable.OPEN, 7), 3).contains("needs level 4"));
-    }
   }
 
   @Test
@@ -154,7 +146,7 @@ class EtcdAuthTest {
     UserTable twice = old.applyTo(old.applyTo(UserTable.OPEN, 7), 8);
     assertEquals("", UserRules.problem(UserTable.OPEN, twice));
     assertEquals(old, EtcdAuth.of(twice, 8));
-    var hash = new EtcdUsers(twice, 8, 4).user("old").secrets().getFirst();
+    var hash = new EtcdUsers(twice, 8).user("old").secrets().getFirst();
     assertTrue(Secrets.isPassword(hash, "older"));
     assertFalse(Secrets.isPassword(hash, "other"));
     assertEquals(List.of("old"), old.passwordsUnknownToEtcd());
@@ -206,7 +198,8 @@ class EtcdAuthTest {
     UserTable both = ClosedPort.follow(saved.applyTo(table, 8), 7);
     UserTable replaced = EtcdAuth.withoutDropped(ClosedPort.follow(both, 8), List.of(8));
     assertEquals(List.of(), EtcdAuth.of(replaced, 7).users());
-    UserTable pending = EtcdAuth.withoutDropped(ClosedPort.follow(table, 7, 3), List.of());
+    RoleRow marker = new RoleRow("etcd7-peer-port-closing", List.of());
+    UserTable pending = EtcdAuth.withoutDropped(table.with(marker), List.of());
     assertEquals(1, EtcdAuth.of(pending, 7).users().size());
 
     assertEquals(both, EtcdAuth.withoutDropped(both, List.of(7, 8)));

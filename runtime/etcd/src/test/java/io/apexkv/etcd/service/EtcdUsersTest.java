@@ -21,7 +21,7 @@ class EtcdUsersTest {
   private final EtcdUsers users = view(view(UserTable.OPEN).addUser("app", _ -> List.of()));
 
   private static EtcdUsers view(UserTable table) {
-    return new EtcdUsers(table, 7, 4);
+    return new EtcdUsers(table, 7);
   }
 
   @Test
