@@ -123,7 +123,7 @@ public final class Kernel implements Inputs {
   }
 
   /** The kernel of a program with another level, for tests of upgrades. */
-  Kernel(Config given, long seed, Host host, EngineFactory engines, int level) {
+  public Kernel(Config given, long seed, Host host, EngineFactory engines, int level) {
     pools = MemoryPools.of(given);
     config = given.with(pools.memory());
     this.seed = seed;

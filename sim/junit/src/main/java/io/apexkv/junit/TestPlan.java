@@ -1,6 +1,5 @@
 package io.apexkv.junit;
 
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.sim.event.Latency;
@@ -96,7 +95,7 @@ final class TestPlan {
             /* pace= */ 1);
     return new Plan(
         seed,
-        cluster.withLevel(Compatibility.PROGRAM_LEVEL),
+        cluster,
         shapes,
         none,
         List.of(),

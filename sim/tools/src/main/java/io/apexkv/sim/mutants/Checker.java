@@ -56,6 +56,7 @@ public enum Checker {
   COST("cost", false, Set.of(), Set.of()),
   SALVAGED("salvaged", false, Set.of(), Set.of()),
   ZONE_LOSS("zone-loss", false, Set.of(), Set.of()),
+  HELD_LEVEL("held-level", false, Set.of(), Set.of()),
   REPLAY("replay", false, Set.of(), Set.of()),
   FAULT_FREE("fault-free", false, Set.of(), Set.of()),
   REJECTIONS("rejections", false, Set.of(), Set.of()),

@@ -123,12 +123,11 @@ public final class PlanMutator {
 
   private static int percent(SwarmOption option) {
     return switch (option) {
-      case LEVEL_2, LEVEL_3, LEVEL_4 -> 94; // most of the kernel needs them
       case TABLES -> 55; // doubles the cost of a run
       case CROSS_PARTITION -> 40; // plans with one group ignore it
       case COST -> 0; // its probes ignore the plan's faults
       case SALVAGE -> 5; // its drill ignores them too, but has faults of its own
-      case UPGRADE, UNSAFE, LOST_MAJORITY -> 4; // they suspend features or checks
+      case UNSAFE, LOST_MAJORITY -> 4; // they suspend features or checks
       default -> SUBSYSTEMS.contains(option) ? 25 : option.percent();
     };
   }

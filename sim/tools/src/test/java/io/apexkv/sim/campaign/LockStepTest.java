@@ -58,9 +58,9 @@ class LockStepTest {
       }
 
       @Override
-      public Subject boot(Config config, long seed, Host host, Lateness lateness) {
+      public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
         boolean last = boots.incrementAndGet() == bootsOfBoth;
-        return KernelSubject.FACTORY.boot(config, leak.seed(seed, last), host, lateness);
+        return KernelSubject.FACTORY.boot(config, level, leak.seed(seed, last), host, lateness);
       }
     };
   }

@@ -50,8 +50,8 @@ class SearchCommandTest {
     }
 
     @Override
-    public Subject boot(Config config, long seed, Host host, Lateness lateness) {
-      return Sabotage.FORGETFUL_DISK.boot(config, seed, host, lateness);
+    public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
+      return Sabotage.FORGETFUL_DISK.boot(config, level, seed, host, lateness);
     }
   }
 

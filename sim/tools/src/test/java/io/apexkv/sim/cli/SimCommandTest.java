@@ -149,9 +149,9 @@ class SimCommandTest {
     }
 
     @Override
-    public Subject boot(Config config, long seed, Host host, Lateness lateness) {
+    public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
       boots++;
-      return KernelSubject.FACTORY.boot(config, seed + boots, host, lateness);
+      return KernelSubject.FACTORY.boot(config, level, seed + boots, host, lateness);
     }
   }
 

@@ -183,7 +183,6 @@ class PageInBrowserTest {
     SwarmConfig swarm =
         SwarmConfig.of(
             1,
-            SwarmOption.LEVEL_2,
             SwarmOption.TRANSACTIONS,
             SwarmOption.EVERY_ACTIVITY,
             SwarmOption.KEYSPACES,

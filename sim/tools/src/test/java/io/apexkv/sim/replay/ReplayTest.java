@@ -74,13 +74,13 @@ final class ReplayTest {
     }
 
     @Override
-    public Subject boot(Config config, long seed, Host host, Lateness lateness) {
+    public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
       Tape tape = new Tape();
       tapes.add(tape);
       Recorder recorder = new Recorder(tape, Recording.head(config, seed), budgetBytes);
       EffectHash effects = new EffectHash(host);
       DigestingEngines engines = new DigestingEngines(EngineFactory.MEMORY);
-      Kernel kernel = new Kernel(config, seed, effects, engines);
+      Kernel kernel = new Kernel(config, seed, effects, engines, level);
       Subject plain = KernelSubject.of(kernel, engines);
       Inputs inputs = new InputEncoder(kernel, effects, recorder);
       return new Subject() {

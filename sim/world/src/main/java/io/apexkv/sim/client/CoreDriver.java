@@ -11,7 +11,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
@@ -78,10 +77,6 @@ public final class CoreDriver implements ClientPort, Transport {
     this.client = client;
     this.core = new ClientCore(settings, this);
     this.watches = new WatchCore(settings, core);
-    if (!world.plan().allows(FeatureGate.IDENTITY)) {
-      // no stranger comes, and there is no incarnation to compare
-      expectOwnCluster();
-    }
   }
 
   /** The core does not ask all nodes before its first request. */

@@ -108,10 +108,9 @@ public abstract class SimClient {
         });
   }
 
-  /** Workloads send only valid requests, though some need a higher cluster level. */
+  /** Workloads send only valid requests. */
   private static boolean blamesRequest(String error) {
-    return ErrorWord.MALFORMED.matches(error)
-        || (ErrorWord.UNSUPPORTED.matches(error) && !error.contains("level"));
+    return ErrorWord.MALFORMED.matches(error) || ErrorWord.UNSUPPORTED.matches(error);
   }
 
   /** Submits a request, which is pending until its outcome is told. */

@@ -144,7 +144,7 @@ public final class SiteLocator {
     return copies(0).stream().limit(1).mapToLong(copy -> copy.payload.getLong(96)).sum();
   }
 
-  /** Whether the cluster's level lets this node repair: only then does it have two superblocks. */
+  /** Whether the node has written its second superblock file, as it does at its first start. */
   public boolean hasSecondSuperblock() {
     return copies(0).stream().limit(1).anyMatch(copy -> (copy.payload.getShort(6) & MIRRORED) != 0);
   }

@@ -2,7 +2,6 @@ package io.apexkv.sim.feature;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.Cluster;
@@ -31,10 +30,10 @@ public final class DrillPlans {
 
   private DrillPlans() {}
 
-  /** A cluster at level 4, with small limits and ample memory. */
+  /** A cluster with small limits and ample memory. */
   public static Cluster cluster(int nodes, int groups, long electionNanos) {
     Timing timing = new Timing(electionNanos, electionNanos / 5);
-    return new Cluster(nodes, groups, timing, LIMITS, 64 << 10, 1024).withLevel(ClusterLevel.FOUR);
+    return new Cluster(nodes, groups, timing, LIMITS, 64 << 10, 1024);
   }
 
   /** An endless plan, in which links and disks take at most half a millisecond. */

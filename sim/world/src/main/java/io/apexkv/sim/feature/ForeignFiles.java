@@ -1,7 +1,6 @@
 package io.apexkv.sim.feature;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Plan;
@@ -53,13 +52,11 @@ public final class ForeignFiles {
     return "filler" + number + "-".repeat(400);
   }
 
-  /** Takes nothing below level 2, where nodes have no ballast. */
   public void create() {
-    boolean hasBallast = Needs.gate(FeatureGate.BALLAST).test(world.plan());
     world.runUntil(world.nowNanos() + SETTLE_NANOS);
     for (int id = 1; id <= world.size(); id++) {
       SimDisk disk = world.node(id).disk();
-      takenBytes[id] = hasBallast ? Math.min(maxBytes[id], disk.freeBytes()) : 0;
+      takenBytes[id] = Math.min(maxBytes[id], disk.freeBytes());
       disk.grow(-takenBytes[id]);
     }
     world.runUntil(world.nowNanos() + SETTLE_NANOS);

@@ -82,7 +82,7 @@ final class GuestRun<M, G extends Guest<M>> {
     }
 
     @Override
-    public Subject boot(Config config, long seed, Host host, Lateness lateness) {
+    public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
       GuestProcess<M, G> process = new GuestProcess<>(GuestRun.this, config.node(), seed, host);
       newestProcesses.set(config.node() - 1, process);
       return process;

@@ -43,10 +43,7 @@ public enum Exemption implements Mark {
   STALLED_LOG(211, "A full log does not shrink during a fault of its node or a replay."),
   BLOCKED_NODE(
       350, "After 20 s, a node still waits for a repair or a commit, so `leaks` skips it."),
-  UNFLUSHABLE_MEMORY(
-      254,
-      "A node has exceeded its memory by half, in a plan with full disks or an upgrade to level"
-          + " 2."),
+  UNFLUSHABLE_MEMORY(254, "A node has exceeded its memory by half, in a plan with full disks."),
   CORRUPTED_DISK(
       231,
       "A corrupted node may lose entries that others have, and its corrupt snapshots and parked"
@@ -64,10 +61,6 @@ public enum Exemption implements Mark {
       531,
       "A refounding may tear cross-partition transactions, which suspends `serializable` and"
           + " `bank-total` for them."),
-  UNFINISHED_IMPORT(
-      601,
-      "Below level 3, a refounding has lost the end of an import. The keyspace reports an older"
-          + " revision."),
   UNKNOWN_REVISION(
       294,
       "The model lacks a revision from just before a refounding or a drop, so reads of it are not"

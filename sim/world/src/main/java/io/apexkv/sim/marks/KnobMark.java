@@ -1,7 +1,6 @@
 package io.apexkv.sim.marks;
 
 import io.apexkv.kernel.Knob;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.CorruptionSite;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.FaultKind;
@@ -134,11 +133,9 @@ public record KnobMark(Knob knob) implements Mark {
           REPAIR_CONCURRENT_GAPS,
           REPAIR_CONCURRENT_PAGES ->
           Needs.RANGE_REPAIRS;
-      case INDEX_INLINE_BYTES ->
-          Needs.TABLES.and(Needs.TRANSACTIONS).and(Needs.gate(FeatureGate.TABLE_EXTENSIONS));
-      case TTL_RESET_OUTAGES ->
-          Needs.clients(ExtraWorkload.LOCKS).and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
-      case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS.and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
+      case INDEX_INLINE_BYTES -> Needs.TABLES.and(Needs.TRANSACTIONS);
+      case TTL_RESET_OUTAGES -> Needs.clients(ExtraWorkload.LOCKS);
+      case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS;
       case TXN_PREFETCH_BYTES -> Needs.TABLES.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
       case EXPIRY_CHECK_KEYS, MULTI_GET_LOOKUPS, READ_TXN_BYTES, LEASE_BATCH_KEYS ->
           Needs.TABLES.and(Needs.TRANSACTIONS);
@@ -151,12 +148,10 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_COUNT_CACHE_BYTES,
           MVCC_GC_CHANGES,
           MVCC_DROP_ITEMS,
-          MVCC_EXPIRED_LEASES ->
+          MVCC_EXPIRED_LEASES,
+          MVCC_EXPIRED_KEYS ->
           Needs.HISTORY;
-      case MVCC_EXPIRED_KEYS -> Needs.HISTORY.and(Needs.gate(FeatureGate.BOUNDED_EXPIRY));
-      case READ_PAGE_BYTES ->
-          Needs.clients(ExtraWorkload.CROSS_PARTITION)
-              .and(Needs.gate(FeatureGate.CROSS_PARTITION_READS));
+      case READ_PAGE_BYTES -> Needs.clients(ExtraWorkload.CROSS_PARTITION);
       case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
       case QUORUM_READ_BYTES,
           QUORUM_RESPONSE_QUEUE,

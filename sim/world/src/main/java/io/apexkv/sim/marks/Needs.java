@@ -2,7 +2,6 @@ package io.apexkv.sim.marks;
 
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.ReadLeaseMode;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
@@ -33,22 +32,17 @@ public final class Needs {
 
   /** Leaders that answer reads under a lease. */
   public static final Predicate<Plan> READ_LEASES =
-      gate(FeatureGate.REAL_TIME)
-          .and(PEERS)
-          .and(plan -> plan.cluster().timing().readLeases() == ReadLeaseMode.USED);
+      PEERS.and(plan -> plan.cluster().timing().readLeases() == ReadLeaseMode.USED);
 
   /** Keys that leave memory. */
   public static final Predicate<Plan> TABLES =
-      gate(FeatureGate.SSTABLES)
-          .and(plan -> plan.cluster().spilling().mode() != MemtableFlushPolicy.Mode.NEVER);
+      plan -> plan.cluster().spilling().mode() != MemtableFlushPolicy.Mode.NEVER;
 
   /** Corrupt tables that are repaired by key range. */
-  public static final Predicate<Plan> RANGE_REPAIRS =
-      TABLES.and(gate(FeatureGate.RANGE_REPAIR)).and(PEERS).and(any(FaultKind.DAMAGE));
+  public static final Predicate<Plan> RANGE_REPAIRS = TABLES.and(PEERS).and(any(FaultKind.DAMAGE));
 
   /** Keyspaces with history. */
-  public static final Predicate<Plan> HISTORY =
-      gate(FeatureGate.HISTORY_KEYSPACES).and(clients(ExtraWorkload.HISTORY));
+  public static final Predicate<Plan> HISTORY = clients(ExtraWorkload.HISTORY);
 
   /** Somebody who takes all the sessions that there may be. */
   public static final Predicate<Plan> HOARDERS = any(FaultKind.HOARD_SESSIONS);
@@ -141,11 +135,6 @@ public final class Needs {
   public static final Predicate<Plan> LEAVERS = MOVES.and(any(FaultKind.LEAVE));
 
   private Needs() {}
-
-  /** A cluster that rises to a level with this feature. */
-  public static Predicate<Plan> gate(FeatureGate gate) {
-    return plan -> plan.allows(gate);
-  }
 
   /** Clients that do something. */
   public static Predicate<Plan> clients(ExtraWorkload activity) {

@@ -1,6 +1,5 @@
 package io.apexkv.sim.marks;
 
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
 import java.util.function.Predicate;
@@ -73,10 +72,7 @@ public enum RarePath implements Mark {
       100),
   BUSY("a request was refused because a limit was reached", Needs.SMALL_PENDING),
   PEER_LAGS("a leader limited its writes for a slow peer", Needs.PEERS, Integer.MAX_VALUE),
-  PEER_RELAYED(
-      "a tunnel replaced a broken link, or ended",
-      Needs.PEERS.and(Needs.gate(FeatureGate.RELAYS)),
-      60),
+  PEER_RELAYED("a tunnel replaced a broken link, or ended", Needs.PEERS, 60),
   PEER_TOO_SLOW("a peer fell behind even at the lowest limit", Needs.PEERS, Integer.MAX_VALUE),
   WRITES_WAIT("a write waited at its leader for room in the log", Needs.SNAPSHOTS),
   FRAME_DROPPED(
@@ -253,12 +249,9 @@ public enum RarePath implements Mark {
       Needs.TRANSACTIONS),
   GONE_SERVER_HALTED(
       "a server that was removed from the map learned it, and halted", Needs.LEAVERS),
-  TIME_MISSED(
-      "a host told its kernel that it had not run for a while",
-      Needs.gate(FeatureGate.REAL_TIME).and(Needs.any(FaultKind.PAUSE))),
+  TIME_MISSED("a host told its kernel that it had not run for a while", Needs.any(FaultKind.PAUSE)),
   REQUEST_LEFT_UNREAD(
-      "a request waited in its socket, because the kernel did not want it yet",
-      Needs.gate(FeatureGate.REAL_TIME)),
+      "a request waited in its socket, because the kernel did not want it yet", Needs.NOTHING),
   LEASE_HELD("a leader held a lease, under which it answers reads alone", Needs.READ_LEASES);
 
   private final String label = Mark.labelOf(this);

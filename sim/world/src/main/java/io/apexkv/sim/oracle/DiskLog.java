@@ -239,14 +239,7 @@ final class DiskLog {
       int group = (int) payload.getLong(at + 8);
       switch (group == Config.LOCAL_GROUP ? IGNORED : payload.get(at)) {
         case ENTRIES -> entries(group, body);
-        case TRUNCATE -> {
-          if (isRelocation(group, payload.getLong(body), body + payload.getInt(at + 4), end)) {
-            logs[group].truncate(payload.getLong(body));
-            relocated.add(group);
-          } else {
-            cut(group, payload.getLong(body), payload.getLong(body + 8));
-          }
-        }
+        case TRUNCATE -> cut(group, payload.getLong(body), payload.getLong(body + 8));
         case LOG_START -> begin(group, payload.getLong(body) - 1, payload.getLong(body + 8));
         case HARD_STATE, GROUP_HEAD -> {
           terms[group] = Math.max(terms[group], payload.getLong(body));
@@ -331,29 +324,6 @@ final class DiskLog {
       index++;
       at += bytes;
     }
-  }
-
-  /** Whether the next record brings back every entry that a truncation cuts, byte for byte. */
-  private boolean isRelocation(int group, long from, int next, int end) {
-    LogChain log = logs[group];
-    int body = next + RECORD_HEADER_BYTES;
-    if (next >= end
-        || from <= voidTo[group]
-        || from > log.last()
-        || payload.get(next) != ENTRIES
-        || payload.getLong(next + 8) != group
-        || payload.getLong(body) != from
-        || from + payload.getInt(body + 8) <= log.last()) {
-      return false;
-    }
-    int at = body + 16;
-    for (long index = from; index <= log.last(); index++) {
-      if (!log.isAt(index, payload.getLong(at + 8), checksum(at))) {
-        return false;
-      }
-      at += ENTRY_HEADER_BYTES + payload.getInt(at);
-    }
-    return true;
   }
 
   private long checksum(int entry) {

@@ -7,7 +7,6 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Configuration;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.marks.Exemption;
@@ -24,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -62,7 +60,6 @@ public final class Oracles implements WorldObserver {
   private final Replica[] replicas;
   private final DurabilityMode mode;
   private boolean mayHaveLostWrites;
-  private boolean mayHaveKeptImports;
   private final List<Runnable> lossListeners = new ArrayList<>();
 
   /** What is known of one replica of a living process. */
@@ -140,11 +137,6 @@ public final class Oracles implements WorldObserver {
   /** Whether acknowledged writes may be gone, as unsafe durability allows after crashes. */
   public boolean mayHaveLostWrites() {
     return mayHaveLostWrites;
-  }
-
-  /** Whether a node was refounded at a level that keeps unfinished imports. */
-  public boolean mayHaveKeptImports() {
-    return mayHaveKeptImports;
   }
 
   /** The state of this node may differ by this item, and by nothing else; null: no longer. */
@@ -533,17 +525,13 @@ public final class Oracles implements WorldObserver {
     }
     if (event == Trace.REFOUNDED) {
       replica(node.id(), (int) group).isRefounded = true;
-      mayHaveKeptImports |=
-          !Objects.requireNonNull(node.subject()).map().allows(FeatureGate.REFOUND_DROPS_IMPORTS);
       replica(node.id(), (int) group).refoundedTerm = first;
       // The survivors may use again the terms that only lost servers have led.
       List<Long> terms = oneLeader.forget((int) group, first, world.administrator()::isLost);
       matching.forget((int) group, terms);
       configurations.forget((int) group, terms);
       completeness.forget((int) group, first);
-      if (world.plan().allows(FeatureGate.VERSION_BUMPS)) {
-        sessions.endAll((int) group, world.calendar().latestNanos());
-      }
+      sessions.endAll((int) group, world.calendar().latestNanos());
     }
   }
 

@@ -95,7 +95,7 @@ public final class SessionsInUse extends Oracle {
     writesWereLost = true;
   }
 
-  /** From level 2 on, a refounding ends all sessions of its group. */
+  /** A refounding ends all sessions of its group. */
   void endAll(int group, long nowNanos) {
     endedNanos.put(group, nowNanos);
   }

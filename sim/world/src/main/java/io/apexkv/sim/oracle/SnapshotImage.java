@@ -285,7 +285,7 @@ final class SnapshotImage extends Oracle {
     }
   }
 
-  /** A snapshot below level 3 has no parity. */
+  /** A snapshot that a restore has written has no parity. */
   private boolean hasWrongParity(int node, FileId file, int blocks) {
     DiskSectors disk = sectors[node - 1];
     int end = blocks * BLOCK_PAYLOAD_BYTES;

@@ -123,7 +123,7 @@ final class Phrases {
               + (fault.untilNanos() > fault.atNanos() ? ", during a stop of " + lasts : "");
       case ALTER -> "a bit flips in the memory of " + who;
       case GROUP_CUT -> "the votes and entries of one group are lost at " + who;
-      case UPGRADE -> who + " restarts, and no longer holds the level back";
+      case UPGRADE -> who + " restarts as a program that allows level " + fault.magnitude();
       case STRANGER -> "a node of another cluster takes the place of " + who + ", for " + lasts;
       case OLD_DISK -> who + " restarts with an older copy of its disk, for " + lasts;
       case JOIN ->

@@ -23,7 +23,6 @@ import java.util.List;
  * @param durability of all nodes
  * @param spares how many of the nodes, the last ones, are no founders; they run once they have
  *     joined
- * @param level the servers hold the cluster at this level; see {@link Plan#level}
  * @param spilling when keys leave the memory of a node
  * @param knobs the kernel's internal limits that are lowered
  */
@@ -36,7 +35,6 @@ public record Cluster(
     int memoryChunks,
     DurabilityMode durability,
     int spares,
-    int level,
     MemtableFlushPolicy spilling,
     List<KnobOverride> knobs) {
 
@@ -59,7 +57,6 @@ public record Cluster(
       int memoryChunks,
       DurabilityMode durability,
       int spares,
-      int level,
       MemtableFlushPolicy spilling) {
     this(
         nodes,
@@ -70,7 +67,6 @@ public record Cluster(
         memoryChunks,
         durability,
         spares,
-        level,
         spilling,
         List.of());
   }
@@ -84,8 +80,7 @@ public record Cluster(
       int chunkBytes,
       int memoryChunks,
       DurabilityMode durability,
-      int spares,
-      int level) {
+      int spares) {
     this(
         nodes,
         groups,
@@ -95,24 +90,23 @@ public record Cluster(
         memoryChunks,
         durability,
         spares,
-        level,
         MemtableFlushPolicy.NEVER);
   }
 
-  /** A cluster of founders with the usual durability, which stays at level 0. */
+  /** A cluster of founders with the usual durability. */
   public Cluster(
       int nodes, int groups, Timing timing, Limits limits, int chunkBytes, int memoryChunks) {
-    this(nodes, groups, timing, limits, chunkBytes, memoryChunks, DurabilityMode.DURABLE, 0, 0);
+    this(nodes, groups, timing, limits, chunkBytes, memoryChunks, DurabilityMode.DURABLE, 0);
   }
 
   /** The same cluster with another durability. */
   public Cluster with(DurabilityMode other) {
-    return with(timing, limits, other, level, spilling, knobs);
+    return with(timing, limits, other, spilling, knobs);
   }
 
   /** The same cluster with another rule for when keys leave memory. */
   public Cluster with(MemtableFlushPolicy other) {
-    return with(timing, limits, durability, level, other, knobs);
+    return with(timing, limits, durability, other, knobs);
   }
 
   /** The same cluster with other servers. */
@@ -126,31 +120,20 @@ public record Cluster(
         memoryChunks,
         durability,
         newSpares,
-        level,
         spilling,
         knobs.stream().map(each -> each.resized(newNodes)).toList());
   }
 
   /** The same cluster with other limits. */
   public Cluster with(Limits other) {
-    return with(timing, other, durability, level, spilling, knobs);
+    return with(timing, other, durability, spilling, knobs);
   }
 
   /** The same cluster with a memory that no run fills. */
   public Cluster withLargeMemory() {
     int chunks = Math.max(memoryChunks, Planner.MEMORY_CHUNKS);
     return new Cluster(
-        nodes,
-        groups,
-        timing,
-        limits,
-        chunkBytes,
-        chunks,
-        durability,
-        spares,
-        level,
-        spilling,
-        knobs);
+        nodes, groups, timing, limits, chunkBytes, chunks, durability, spares, spilling, knobs);
   }
 
   /** The same cluster with other clocks of gossip. */
@@ -160,24 +143,18 @@ public record Cluster(
 
   /** The same cluster with other timeouts and periods. */
   public Cluster with(Timing other) {
-    return with(other, limits, durability, level, spilling, knobs);
-  }
-
-  /** The same cluster, which rises to another level. */
-  public Cluster withLevel(int other) {
-    return with(timing, limits, durability, other, spilling, knobs);
+    return with(other, limits, durability, spilling, knobs);
   }
 
   /** The same cluster with other lowered knobs. */
   public Cluster withKnobs(List<KnobOverride> other) {
-    return with(timing, limits, durability, level, spilling, other);
+    return with(timing, limits, durability, spilling, other);
   }
 
   private Cluster with(
       Timing newTiming,
       Limits newLimits,
       DurabilityMode newDurability,
-      int newLevel,
       MemtableFlushPolicy newPolicy,
       List<KnobOverride> newKnobs) {
     return new Cluster(
@@ -189,7 +166,6 @@ public record Cluster(
         memoryChunks,
         newDurability,
         spares,
-        newLevel,
         newPolicy,
         newKnobs);
   }

@@ -9,30 +9,9 @@ public final class Exclusions {
 
   static boolean allow(SwarmOption option, SwarmConfig swarm) {
     return switch (option) {
-      // An upgrade is a way of reaching level 2.
-      case UPGRADE -> swarm.has(SwarmOption.LEVEL_2);
-      case LEVEL_3 -> swarm.has(SwarmOption.LEVEL_2);
-      case LEVEL_4 -> swarm.has(SwarmOption.LEVEL_3);
-      // Entries of level 2 may do unbounded work.
-      case COST -> swarm.has(SwarmOption.LEVEL_3);
-      // Level 2 has no such entry.
-      case SALVAGE, CROSS_PARTITION -> swarm.has(SwarmOption.LEVEL_3);
-      // A run has one upgrade.
-      case UPGRADE_TO_3 -> swarm.has(SwarmOption.LEVEL_3) && !swarm.has(SwarmOption.UPGRADE);
-      case UPGRADE_TO_4 ->
-          swarm.has(SwarmOption.LEVEL_4)
-              && !swarm.has(SwarmOption.UPGRADE)
-              && !swarm.has(SwarmOption.UPGRADE_TO_3);
-      // Older releases support neither SSTables, leader leases nor MVCC.
-      case TABLES, READ_LEASES, HISTORY -> swarm.has(SwarmOption.LEVEL_2);
-      // At level 2 a refounding gives some keys new versions, which no check of transactions,
-      // locks,
-      // scans or watches can follow.
-      case LOST_MAJORITY ->
-          allowPermanentFailures(swarm)
-              && !(swarm.has(SwarmOption.LEVEL_2) && swarm.has(SwarmOption.TRANSACTIONS));
-      // Below level 2 a damaged node halts.
-      case DAMAGE -> swarm.has(SwarmOption.LEVEL_2);
+      // A refounding gives some keys new versions, which no check of transactions, locks, scans or
+      // watches can follow.
+      case LOST_MAJORITY -> allowPermanentFailures(swarm) && !swarm.has(SwarmOption.TRANSACTIONS);
       case FULL_MEMORY -> !movesCopies(swarm);
       // If all nodes have near-minimal memory, none can have much less than the others.
       case UNEVEN_MEMORY -> !movesCopies(swarm) && !swarm.has(SwarmOption.FULL_MEMORY);
@@ -46,11 +25,6 @@ public final class Exclusions {
 
   static boolean allow(FaultKind kind, SwarmConfig swarm) {
     return switch (kind) {
-      // Below level 2 a restore reuses numbers.
-      case RESTORE -> swarm.has(SwarmOption.LEVEL_2);
-      // Below level 2, a node of another cluster is indistinguishable from the real node.
-      // A foreign disk would also be ahead of a held level.
-      case STRANGER -> swarm.has(SwarmOption.LEVEL_2) && !swarm.upgrades();
       // The corruption features generate these faults themselves.
       case DAMAGE, ALTER -> false;
       // With unsafe durability, a crash of all nodes loses writes, which ends the checks of
@@ -77,12 +51,13 @@ public final class Exclusions {
   /** Removes from a generated plan whatever its features exclude. */
   public static Plan fit(Plan drawn) {
     // Moves end, copies become equal and replicas in doubt elect only if all servers are healed.
-    // A damaged node needs a healthy majority of the others.
+    // A damaged node needs a healthy majority of the others. The level rises only with all servers.
     boolean needsAll =
         drawn.changesCluster()
             || !drawn.keyspaces().isEmpty()
             || drawn.cluster().isUnsafe()
-            || drawn.enabled().contains(FaultKind.DAMAGE);
+            || drawn.enabled().contains(FaultKind.DAMAGE)
+            || drawn.enabled().contains(FaultKind.UPGRADE);
     Plan plan = needsAll ? drawn.withWholeCore() : drawn;
     // Like a sole voter, a quorum of one responds before it can learn that its disk is stale.
     boolean servesAlone = plan.keyspaces().stream().anyMatch(PlannedKeyspace::hasQuorumOfOne);

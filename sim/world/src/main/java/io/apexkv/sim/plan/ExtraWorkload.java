@@ -21,15 +21,15 @@ public enum ExtraWorkload {
   REPLICA_READS,
   /** Clients query node status, and close sessions. */
   INSPECTIONS,
-  /** Some clients have limited permissions, which an admin changes. Requires level 2. */
+  /** Some clients have limited permissions, which an admin changes. */
   USERS,
-  /** Clients use MVCC keyspaces, at level 2. A separate {@link SwarmOption} enables this. */
+  /** Clients use MVCC keyspaces. A separate {@link SwarmOption} enables this. */
   HISTORY,
-  /** Probes check the cost of requests, at level 3. A separate {@link SwarmOption} enables this. */
+  /** Probes check the cost of requests. A separate {@link SwarmOption} enables this. */
   COST,
-  /** An operator salvages lost keys, at level 3. A separate {@link SwarmOption} enables this. */
+  /** An operator salvages lost keys. A separate {@link SwarmOption} enables this. */
   SALVAGE,
-  /** Transactions span partitions, at level 3. A separate {@link SwarmOption} enables this. */
+  /** Transactions span partitions. A separate {@link SwarmOption} enables this. */
   CROSS_PARTITION,
   /**
    * The other workloads also send their uncommon requests. Every seed has this. A scenario without

@@ -114,8 +114,8 @@ public enum FaultKind {
    */
   REFOUND,
   /**
-   * A founder that has held the cluster's level from its start restarts, and lets it rise. The
-   * magnitude is the held level.
+   * A node restarts as {@linkplain Program#after another program}. The magnitude is the highest
+   * level that the new process allows.
    */
   UPGRADE,
   /**

@@ -2,6 +2,7 @@ package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.base.Prng;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** Draws the faults of one kind: how many, when, whom and how hard. */
 final class FaultPlanner {
@@ -227,13 +228,7 @@ final class FaultPlanner {
           DEAD_AFTER -> {} // see ChangePlanner
       case DAMAGE -> {} // see CorruptionPlanner
       case GROUP_CUT, ALTER -> {} // their features plan them
-      case UPGRADE -> {
-        for (int founder = 0; founder < cluster.founders(); founder++) {
-          long at = moment() * 3 / 4;
-          long until = at + span(5 * MILLI, 2 * electionNanos);
-          faults.add(new Fault(kind, at, until, 1 << founder, 0, 0, 0));
-        }
-      }
+      case UPGRADE -> rollingUpgrade(faults);
       case RESTORE -> {
         long at = moment();
         faults.add(new Fault(kind, at, at, cluster.everyNode(), 0, 0, 0));
@@ -245,6 +240,28 @@ final class FaultPlanner {
           int atOnce = prng.chance(1, 3) ? 1 : 2 + below(15);
           faults.add(new Fault(kind, at, until, cluster.everyNode(), 0, 0, atOnce));
         }
+      }
+    }
+  }
+
+  /**
+   * Each founder may change its program while the level is held, and then lets the level rise. In a
+   * third of the plans, one founder holds the level to the end.
+   */
+  private void rollingUpgrade(List<Fault> faults) {
+    int holder = prng.chance(1, 3) ? below(cluster.founders()) : -1;
+    for (int founder = 0; founder < cluster.founders(); founder++) {
+      int node = 1 << founder;
+      int held = Program.HELD.allowedLevel();
+      if (prng.chance(1, 3)) {
+        faults.add(new Fault(FaultKind.UPGRADE, 0, 0, node, 0, 0, held));
+      }
+      long[] times = LongStream.generate(this::moment).limit(1 + below(3)).sorted().toArray();
+      for (int i = 0; i < times.length; i++) {
+        long at = times[i] * 3 / 4;
+        long until = at + span(5 * MILLI, 2 * electionNanos);
+        int level = i < times.length - 1 || founder == holder ? held : Program.NEXT.allowedLevel();
+        faults.add(new Fault(FaultKind.UPGRADE, at, until, node, 0, 0, level));
       }
     }
   }

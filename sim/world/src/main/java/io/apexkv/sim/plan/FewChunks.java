@@ -74,8 +74,7 @@ final class FewChunks {
         usual.chunkBytes(),
         leastChunks + moreChunks,
         usual.durability(),
-        usual.spares(),
-        usual.level());
+        usual.spares());
   }
 
   /** The same clients, who write more and longer values, and delete some. */

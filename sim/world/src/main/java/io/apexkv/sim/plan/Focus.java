@@ -46,8 +46,6 @@ final class Focus {
   private int singleEntriesOfEight = 1;
 
   Focus() {
-    always(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3);
-    options.put(SwarmOption.LEVEL_4, SwarmOption.LEVEL_4.percent());
     options.put(SwarmOption.TINY_KNOBS, 90);
     often(SwarmOption.TABLES);
     sometimes(SwarmOption.READ_LEASES);

@@ -2,7 +2,6 @@ package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.ReadLeaseMode;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -81,21 +80,6 @@ public record Plan(
   /** Whether half of the reads ask to be served by any replica: always where replicas move. */
   public boolean readsAtReplicas() {
     return workload.has(ExtraWorkload.REPLICA_READS) || changesCluster();
-  }
-
-  /** The level to which the cluster rises. At level 0, group 0 need not begin. */
-  public int level() {
-    return Math.max(cluster.level(), leastLevel());
-  }
-
-  /** Whether the cluster rises to a level that has a feature. */
-  public boolean allows(FeatureGate gate) {
-    return gate.isOpenAt(level());
-  }
-
-  /** The level before an upgrade. Scans of keyspaces need level 1. */
-  public int leastLevel() {
-    return workload.keyspaceClients() == 0 ? 0 : FeatureGate.QUORUM_SCANS.level();
   }
 
   /** The quorum keyspaces that its clients use. */
@@ -269,9 +253,6 @@ public record Plan(
               + (bytes == Long.MAX_VALUE ? "" : ", beyond " + PlanText.bytes(bytes)));
     }
     line(text, "durability", cluster.durability().label());
-    if (level() > 0) {
-      line(text, "level", level());
-    }
     PlanText sections = new PlanText(text);
     sections.limits(cluster.limits());
     cluster.knobs().forEach(knob -> line(text, "knob", knob));
@@ -324,6 +305,6 @@ public record Plan(
 
   /** Whether the cluster gets users. */
   public boolean hasUsers() {
-    return workload.has(ExtraWorkload.USERS) && allows(FeatureGate.USERS);
+    return workload.has(ExtraWorkload.USERS);
   }
 }

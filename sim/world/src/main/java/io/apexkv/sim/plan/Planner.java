@@ -5,7 +5,6 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.DelayShape;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
@@ -123,16 +122,9 @@ public final class Planner {
       workload = workload.withPace(2 + (int) section(load, 1202).below(MAX_PACE - 1));
     }
     cluster = cluster.with(durability(section(limits, 17), recipe));
-    if (recipe.has(SwarmOption.LEVEL_2)) {
-      cluster =
-          cluster.withLevel(
-              recipe.has(SwarmOption.LEVEL_4)
-                  ? ClusterLevel.FOUR
-                  : recipe.has(SwarmOption.LEVEL_3) ? ClusterLevel.THREE : ClusterLevel.TWO);
-      // The level is in the map, and the map is a value.
-      int valueBytes = Math.max(MAP_BYTES, cluster.limits().maxValueBytes());
-      cluster = cluster.with(cluster.limits().but().maxValueBytes(valueBytes).build());
-    }
+    // The map is a value.
+    int valueBytes = Math.max(MAP_BYTES, cluster.limits().maxValueBytes());
+    cluster = cluster.with(cluster.limits().but().maxValueBytes(valueBytes).build());
     if (recipe.has(SwarmOption.READ_LEASES)) {
       cluster = cluster.with(cluster.timing().with(ReadLeaseMode.USED));
     }
@@ -154,7 +146,7 @@ public final class Planner {
       } else if (kind == FaultKind.GROUP_CUT) {
         isOn = false; // its feature plans it
       } else if (kind == FaultKind.UPGRADE) {
-        isOn = recipe.upgrades();
+        isOn = recipe.has(SwarmOption.UPGRADE);
       }
       isOn &= Exclusions.allow(kind, recipe);
       if (kind.isChange() || (changes && kind == FaultKind.CRASH && !isOn)) {
@@ -167,11 +159,6 @@ public final class Planner {
         int clients = workload.clients();
         new FaultPlanner(prng, cluster, clients, safetyNanos, intensity).plan(kind, faults);
       }
-    }
-    if (recipe.has(SwarmOption.UPGRADE_TO_3) || recipe.has(SwarmOption.UPGRADE_TO_4)) {
-      int held = recipe.has(SwarmOption.UPGRADE_TO_3) ? ClusterLevel.TWO : ClusterLevel.THREE;
-      faults.replaceAll(
-          fault -> fault.kind() == FaultKind.UPGRADE ? fault.withMagnitude(held) : fault);
     }
     faults =
         new FaultWaves(section(schedule, 8), cluster, intensity)

@@ -79,8 +79,6 @@ import static io.apexkv.sim.plan.SwarmOption.DAMAGE;
 import static io.apexkv.sim.plan.SwarmOption.FULL_MEMORY;
 import static io.apexkv.sim.plan.SwarmOption.GOSSIP;
 import static io.apexkv.sim.plan.SwarmOption.KEYSPACES;
-import static io.apexkv.sim.plan.SwarmOption.LEVEL_2;
-import static io.apexkv.sim.plan.SwarmOption.LEVEL_3;
 import static io.apexkv.sim.plan.SwarmOption.LOST_MAJORITY;
 import static io.apexkv.sim.plan.SwarmOption.READ_LEASES;
 import static io.apexkv.sim.plan.SwarmOption.SALVAGE;
@@ -89,7 +87,6 @@ import static io.apexkv.sim.plan.SwarmOption.SMALL_LOG;
 import static io.apexkv.sim.plan.SwarmOption.UNEVEN_MEMORY;
 import static io.apexkv.sim.plan.SwarmOption.UNSAFE;
 import static io.apexkv.sim.plan.SwarmOption.UPGRADE;
-import static io.apexkv.sim.plan.SwarmOption.UPGRADE_TO_3;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Limits;
@@ -133,7 +130,6 @@ public enum Profile {
           .steps(COORDINATING, ANTI_ENTROPY, PURGING, CATCHING_UP)),
   ELECTIONS(
       new Focus()
-          .often(LEVEL_2)
           .sometimes(UNSAFE, GOSSIP)
           .plainRate(1_200)
           .fiveNodesPercent(50)
@@ -145,7 +141,7 @@ public enum Profile {
   CROSS_PARTITION(
       new Focus()
           .always(SwarmOption.CROSS_PARTITION)
-          .sometimes(FULL_MEMORY, SwarmOption.UPGRADE_TO_4)
+          .sometimes(FULL_MEMORY)
           .groups(2, 3)
           .faults(DROP, DELAY, DUPLICATE, ONE_WAY_PARTITION, TRANSFER, DEPOSE, RESTORE)
           .steps(TXN_PREPARE, TXN_COMMIT, TXN_CLEANUP, READ_COLLECT, READ_VALIDATE, REPLICATING)),
@@ -184,7 +180,7 @@ public enum Profile {
           .steps(SNAPSHOTTING, OFFERED, FETCHING, INSTALLED)),
   READS(
       new Focus()
-          .often(READ_LEASES, LEVEL_3)
+          .often(READ_LEASES)
           .sometimes(SwarmOption.HISTORY)
           .often(SwarmOption.TRANSACTIONS)
           .clients(SCANS)
@@ -252,7 +248,6 @@ public enum Profile {
   FULL_LOG(
       new Focus()
           .always(SMALL_LOG, KEYSPACES)
-          .inHalf(LEVEL_2)
           .sometimes(DAMAGE)
           .plainRate(1_200)
           .groups(2, 3)
@@ -268,10 +263,8 @@ public enum Profile {
           .steps(RECONFIGURING, ANTI_ENTROPY, COORDINATING, PURGING)),
   UPGRADES(
       new Focus()
-          .always(SwarmOption.LEVEL_4, SwarmOption.UPGRADE_TO_4)
-          // An upgrade from a lower level takes precedence, so half of the plans start at level 3.
-          .inPercent(38, UPGRADE_TO_3)
-          .sometimes(UPGRADE, KEYSPACES)
+          .always(UPGRADE)
+          .sometimes(KEYSPACES, SwarmOption.MEMBERSHIP)
           .anyData()
           .faults(POWER_LOSS, CRASH_WRITING, STOP, DEPOSE)
           .steps(RECONFIGURING, RECOVERED, SNAPSHOTTING));

@@ -80,12 +80,6 @@ public record SwarmConfig(long seed, List<SwarmOption> wanted, PlanOverrides ove
     return has(SwarmOption.MEMBERSHIP) || has(SwarmOption.LOST_MAJORITY);
   }
 
-  boolean upgrades() {
-    return has(SwarmOption.UPGRADE)
-        || has(SwarmOption.UPGRADE_TO_3)
-        || has(SwarmOption.UPGRADE_TO_4);
-  }
-
   boolean hasFewChunks() {
     return has(SwarmOption.FULL_MEMORY) || has(SwarmOption.UNEVEN_MEMORY);
   }

@@ -2,9 +2,9 @@ package io.apexkv.sim.plan;
 
 /** An option for swarm testing. Each seed enables each option independently at random. */
 public enum SwarmOption {
-  /** The cluster reaches format level 2. Otherwise it is held back, as before an upgrade. */
-  LEVEL_2(80),
-  /** The cluster reaches level 2 only under load, after a rolling restart of its founders. */
+  /** Some of the kernel's batch sizes and budgets are tiny. */
+  TINY_KNOBS(70),
+  /** A rolling upgrade to a program of the next level, under load. */
   UPGRADE(15),
   /** Servers join, leave and fail permanently. */
   MEMBERSHIP(15),
@@ -42,22 +42,12 @@ public enum SwarmOption {
   READ_LEASES(30),
   /** MVCC keyspaces. */
   HISTORY(20),
-  /** Some of the kernel's batch sizes and budgets are tiny. */
-  TINY_KNOBS(70),
-  /** The cluster also reaches level 3. Otherwise it is held at level 2. */
-  LEVEL_3(88),
-  /** The cluster starts at level 2, and reaches level 3 under load, after a rolling restart. */
-  UPGRADE_TO_3(18),
   /** Probes check the cost of requests. */
   COST(15),
   /** An operator gives up keys that have no intact copy. */
   SALVAGE(15),
   /** Transactions across partitions, if the plan has several groups. */
-  CROSS_PARTITION(30),
-  /** The cluster also reaches level 4. Otherwise it is held at level 3. */
-  LEVEL_4(85),
-  /** The cluster starts at level 3, and reaches level 4 under load, after a rolling restart. */
-  UPGRADE_TO_4(12);
+  CROSS_PARTITION(30);
 
   private final int percent;
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The text form of a {@link SwarmConfig}. A <em>variant</em> has its options and overrides, such as
- * {@code options=level-2+tables,faults=crash,groups=2}. A <em>recipe</em> is a seed, a space and a
+ * {@code options=history+tables,faults=crash,groups=2}. A <em>recipe</em> is a seed, a space and a
  * variant.
  */
 public final class Variants {

@@ -26,6 +26,7 @@ import io.apexkv.sim.feature.salvage.SalvageFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
+import io.apexkv.sim.feature.upgrades.UpgradeFeature;
 import io.apexkv.sim.feature.users.UserFeature;
 import io.apexkv.sim.feature.validation.DecoderFeature;
 import io.apexkv.sim.feature.validation.FaultFreeFeature;
@@ -74,6 +75,7 @@ public final class Features {
           WatchFeature.KIND,
           RestoreFeature.KIND,
           MembershipFeature.KIND,
+          UpgradeFeature.KIND,
           MemoryCorruptionFeature.KIND,
           CostFeature.KIND,
           SalvageFeature.KIND,

@@ -67,12 +67,12 @@ public final class KernelSubject implements Subject {
     }
 
     @Override
-    public Subject boot(Config config, long seed, Host host, Lateness lateness) {
+    public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
       DigestingEngines engines =
           new DigestingEngines(
               new LateEngines(lateness), shared == null ? new SnapshotHashes() : shared);
       ObservedEngines observed = new ObservedEngines(engines);
-      return new KernelSubject(new Kernel(config, seed, host, observed), engines, observed);
+      return new KernelSubject(new Kernel(config, seed, host, observed, level), engines, observed);
     }
   }
 

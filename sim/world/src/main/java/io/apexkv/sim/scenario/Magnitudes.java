@@ -2,11 +2,11 @@ package io.apexkv.sim.scenario;
 
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Moment;
+import io.apexkv.sim.plan.Program;
 
 /**
  * How hard faults of a kind may strike, in the unit of the kind (see {@link Fault#magnitude}).
@@ -47,7 +47,11 @@ record Magnitudes(int least, int most, String unit) {
       case DEPOSE, CRASH_ELECTING -> new Magnitudes(0, Integer.MAX_VALUE, "microseconds");
       case CLIENT_PARTITION, CONNECTION_RESET, CRASH_WRITING, STOP, SWIZZLE, RING -> NONE;
       case DISK_FULL -> new Magnitudes(0, Integer.MAX_VALUE, "the size of the disk in KiB, or 0");
-      case UPGRADE -> new Magnitudes(0, ClusterLevel.THREE, "the level before the upgrade");
+      case UPGRADE ->
+          new Magnitudes(
+              Program.HELD.allowedLevel(),
+              Program.NEXT.allowedLevel(),
+              "the highest level that the new process allows");
       case UNEVEN_MEMORY, TRANSFER, DAMAGE, GROUP_CUT, ALTER -> NONE;
       case RESTORE, LEAVE, DESTROY, REPLACE, WIPE, REFOUND -> NONE;
       case JOIN, ZONE -> new Magnitudes(0, 9, "the number of a zone, or 0");
@@ -58,7 +62,9 @@ record Magnitudes(int least, int most, String unit) {
               (int) ClusterMap.Policy.MIN_DEAD_AFTER_MILLIS, Integer.MAX_VALUE, "milliseconds");
       case STRANGER ->
           new Magnitudes(
-              0, 2, "0 for a stranger with an identity, 1 for one below level 2, 2 for a new one");
+              0,
+              2,
+              "0 for a stranger with an identity, 1 for one without, 2 for one that never ran");
       case DOWNTIME -> new Magnitudes(1, Integer.MAX_VALUE, "milliseconds");
       case OLD_DISK -> new Magnitudes(0, Integer.MAX_VALUE, "milliseconds");
     };

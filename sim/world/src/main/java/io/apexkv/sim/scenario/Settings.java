@@ -74,12 +74,13 @@ final class Settings {
 
   private static final Setting<DurabilityMode> DURABILITY =
       named("durability", DurabilityMode.values(), plan -> plan.cluster().durability());
-  private static final Setting<Integer> LEVEL =
-      add(
-          "level",
-          ValueFormats.number(0, Compatibility.PROGRAM_LEVEL),
-          0,
-          p -> p.cluster().level());
+
+  // Stored scenarios may name their level.
+  static {
+    long level = Compatibility.PROGRAM_LEVEL;
+    String expected = level + ": the simulator runs no other level, so remove this line";
+    add("level", ValueFormats.wide(level, level, expected), level, _ -> level);
+  }
 
   private static final Setting<MemtableFlushPolicy.Mode> SPILLS =
       named("spills", MemtableFlushPolicy.Mode.values(), plan -> plan.cluster().spilling().mode());
@@ -444,7 +445,6 @@ final class Settings {
             get(CHUNKS),
             get(DURABILITY),
             get(SPARES),
-            get(LEVEL),
             new MemtableFlushPolicy(get(SPILLS), get(MEMTABLE)),
             knobs());
     Shapes shapes =

@@ -6,7 +6,6 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Configuration.Row;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.plan.FaultKind;
 import java.util.ArrayDeque;
@@ -151,10 +150,9 @@ public final class Administrator {
   }
 
   private void setPolicy(int copies, long deadAfterMillis) {
-    boolean allVote =
-        world.newestMap().allows(FeatureGate.MIN_VOTERS) && world.plan().seed() % 2 == 1;
+    boolean allVote = world.plan().seed() % 2 == 1;
     policy = new ClusterMap.Policy(copies, deadAfterMillis, allVote ? copies : 0);
-    if (world.newestMap().allows(FeatureGate.LEARNERS) && world.plan().seed() % 4 == 2) {
+    if (world.plan().seed() % 4 == 2) {
       List<Integer> voters = IntStream.rangeClosed(1, SAFE_VOTERS).boxed().toList();
       policy = new ClusterMap.Policy(copies, deadAfterMillis, SAFE_VOTERS, 0, voters);
     }

@@ -243,9 +243,9 @@ final class Deaths {
         });
   }
 
-  /** The next process lets the cluster's level rise. */
+  /** The next process runs another program. */
   void upgrade(Fault fault, SimNode node) {
-    node.heldLevel = SimNode.NOT_HELD;
+    node.program = node.program.after(fault);
     crashFor(node, fault.untilNanos() - fault.atNanos());
   }
 

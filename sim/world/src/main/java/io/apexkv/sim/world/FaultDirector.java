@@ -4,8 +4,8 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.Noise;
 import io.apexkv.sim.network.Reach;
@@ -15,6 +15,7 @@ import io.apexkv.sim.plan.LuckRecord;
 import io.apexkv.sim.plan.Outsiders;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
+import io.apexkv.sim.plan.Program;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,15 +86,14 @@ public final class FaultDirector {
   void schedule() {
     for (int id = 1; id <= world.size(); id++) {
       SimNode node = world.node(id);
+      if (node.isSpare() && Needs.any(FaultKind.UPGRADE).test(plan)) {
+        node.program = Program.NEXT; // the level may have risen when it joins
+      }
       agenda.at(world.luck().below(5 * MILLI, Purpose.PLAN, -3, id, 0), node::boot);
     }
     for (Fault fault : plan.faults()) {
       if (fault.kind() != FaultKind.ALTER) {
         agenda.at(fault.atNanos(), fault.waits() ? () -> ambush.arm(fault) : () -> begin(fault));
-      }
-      if (fault.kind() == FaultKind.UPGRADE) {
-        int held = Math.clamp(fault.magnitude(), plan.leastLevel(), plan.level());
-        each(fault.nodes(), node -> node.heldLevel = node.isSpare() ? SimNode.NOT_HELD : held);
       }
     }
     agenda.at(plan.safetyNanos(), this::beginLiveness);
@@ -193,9 +193,8 @@ public final class FaultDirector {
     if (fault.untilNanos() > fault.atNanos()) {
       deaths.crashFor(node, fault.untilNanos() - fault.atNanos());
     }
-    // In a cluster that will reach level 2, damage waits for that. Before, a node only halts.
-    if (!plan.allows(FeatureGate.SELF_REPAIR)
-        || world.wounds().sites(node.id()).hasSecondSuperblock()) {
+    // A node can repair itself only once it has both superblock files.
+    if (world.wounds().sites(node.id()).hasSecondSuperblock()) {
       world.wounds().inject(node, PlannedDamage.of(fault.magnitude()));
     }
   }

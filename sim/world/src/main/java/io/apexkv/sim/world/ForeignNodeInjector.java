@@ -15,11 +15,11 @@ final class ForeignNodeInjector {
   /** The state of the foreign node, indexed by the fault's magnitude. */
   private enum Kind {
     /** Its cluster has a lineage: a random identity. */
-    RISEN,
-    /** Its cluster is held below the level that adds a lineage. */
-    HELD,
+    FOUNDED,
+    /** It has run, but its cluster has had no time to get a lineage. */
+    STARTED,
     /** It was formatted, and has never run. */
-    FOUNDING
+    FORMATTED
   }
 
   private static final int ELECTION_TIMEOUTS_TO_RUN = 10;
@@ -48,12 +48,12 @@ final class ForeignNodeInjector {
 
   /** Gives a stopped node the disk of a foreign node; false if no suitable disk was produced. */
   static boolean replace(World world, SimNode node, Fault fault) {
-    Kind kind = isKnown(world, node) ? Kind.values()[fault.magnitude()] : Kind.RISEN;
+    Kind kind = isKnown(world, node) ? Kind.values()[fault.magnitude()] : Kind.FOUNDED;
     Plan ours = world.plan();
     Plan theirs =
         new Plan(
             world.luck().draw(Purpose.KERNEL_SEED, -node.id(), world.nowNanos(), 0),
-            kind == Kind.RISEN ? ours.cluster() : ours.cluster().withLevel(0),
+            ours.cluster(),
             ours.shapes(),
             ours.workload(),
             List.of(),
@@ -64,13 +64,15 @@ final class ForeignNodeInjector {
             ours.outsiders(),
             List.of());
     World other = new World(theirs, world.factory());
-    if (kind != Kind.FOUNDING) {
+    if (kind == Kind.FOUNDED) {
       other.runUntil(ELECTION_TIMEOUTS_TO_RUN * ours.cluster().timing().electionTimeoutNanos());
+    } else if (kind == Kind.STARTED) {
+      other.runUntil(ours.cluster().timing().electionTimeoutNanos() / 2);
     }
     SimNode foreignNode = other.node(node.id());
     foreignNode.losePower();
     Superblock superblock = Witnesses.superblock(foreignNode);
-    if (kind == Kind.RISEN && (superblock == null || superblock.lineage() == 0)) {
+    if (kind == Kind.FOUNDED && (superblock == null || superblock.lineage() == 0)) {
       return false;
     }
     node.takeStrangersDisk(foreignNode.disk().copy());

@@ -1,7 +1,6 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.base.LongQueue;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.Plan;
 import java.util.Arrays;
 
@@ -14,9 +13,7 @@ public final class LeaderStalls {
   private static final long MIN_NANOS = 1_000_000_000L;
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** The number of partitions that reset TTLs after a stall: none below level 2. */
   private final int groups;
-
   private final long stallNanos;
 
   // By node and group: the commit index, and the node's time at which it counts as stalled.
@@ -32,7 +29,7 @@ public final class LeaderStalls {
   private long count;
 
   LeaderStalls(Plan plan) {
-    groups = plan.allows(FeatureGate.REAL_TIME) ? plan.cluster().groups() : 0;
+    groups = plan.cluster().groups();
     stallNanos = Math.max(MIN_NANOS, plan.cluster().timing().electionTimeoutNanos());
     blockedAtNanos = new long[plan.cluster().nodes() + 1][groups + 1];
     unapplied = new LongQueue[plan.cluster().nodes() + 1][groups + 1];

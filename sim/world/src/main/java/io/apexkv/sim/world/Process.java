@@ -10,7 +10,6 @@ import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.DiskListener;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
@@ -60,9 +59,6 @@ final class Process implements DiskListener, Lateness {
   private final ArrayDeque<Input> inbox = new ArrayDeque<>();
   private final LongMap<ServerConnection> connections = new LongMap<>();
 
-  /** At level 2 it does what a host may leave out: it tells missed time, and lets requests wait. */
-  private final boolean isFullHost;
-
   /** Connections whose next request the kernel did not want, in the order of their turns. */
   private final List<ServerConnection> waiting = new ArrayList<>();
 
@@ -85,17 +81,17 @@ final class Process implements DiskListener, Lateness {
     this.effects = new Effects(world, node, this);
     long seed = world.luck().draw(Purpose.KERNEL_SEED, node.id(), life, 0);
     Config config = world.config(node, memory);
+    int level = node.program().level();
     if (node.recordings == null) {
-      subject = world.factory().boot(config, seed, effects, this);
+      subject = world.factory().boot(config, level, seed, effects, this);
       kernel = subject.inputs();
     } else {
       ProcessRecording recording =
-          new ProcessRecording(world.factory(), config, seed, effects, this);
+          new ProcessRecording(world.factory(), config, level, seed, effects, this);
       node.recordings.accept(recording);
       subject = recording.subject;
       kernel = recording.inputs;
     }
-    isFullHost = world.plan().allows(FeatureGate.REAL_TIME);
   }
 
   Subject subject() {
@@ -288,7 +284,7 @@ final class Process implements DiskListener, Lateness {
     if (now < lastNowNanos) {
       throw new IllegalStateException("the clock went back");
     }
-    long missedNanos = isFullHost && booted ? missedNanos(now) : 0;
+    long missedNanos = booted ? missedNanos(now) : 0;
     lastNowNanos = now;
     lastBatchNanos = worldNow;
     long wall = node.clock().wallMillis(worldNow);
@@ -445,7 +441,7 @@ final class Process implements DiskListener, Lateness {
       connection.heldTokens++;
       return;
     }
-    if (isFullHost && !isWanted(connection)) {
+    if (!isWanted(connection)) {
       connection.heldTokens++;
       if (!waiting.contains(connection)) {
         waiting.add(connection);

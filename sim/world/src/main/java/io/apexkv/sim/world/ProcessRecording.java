@@ -23,18 +23,22 @@ public final class ProcessRecording {
   private final ArrayDeque<Long> engineDelays = new ArrayDeque<>();
 
   private final SubjectFactory factory;
+  private final int level;
   private final Recorder recorder;
   final Subject subject;
   final Inputs inputs;
 
   /** Boots a kernel whose {@link #inputs} are recorded. */
-  ProcessRecording(SubjectFactory factory, Config config, long seed, Host host, Lateness lateness) {
+  ProcessRecording(
+      SubjectFactory factory, Config config, int level, long seed, Host host, Lateness lateness) {
     this.factory = factory;
+    this.level = level;
     recorder = new Recorder(new Output(), Recording.head(config, seed), MAX_BYTES);
     EffectHash effects = new EffectHash(host);
     subject =
         factory.boot(
             config,
+            level,
             seed,
             effects,
             (key, occurrence) -> recordDelay(lateness.delayNanos(key, occurrence)));
@@ -53,7 +57,7 @@ public final class ProcessRecording {
     return Replay.run(
         new ByteArrayInputStream(bytes.toByteArray()),
         (_, _) -> {},
-        (head, host) -> factory.boot(head.config(), head.seed(), host, recorded).inputs());
+        (head, host) -> factory.boot(head.config(), level, head.seed(), host, recorded).inputs());
   }
 
   private final class Output implements Recorder.Output {

@@ -1,7 +1,6 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -62,8 +61,7 @@ public final class ReferenceClock {
   /** Whether most voters of a group may have started with wrong wall clocks. */
   public boolean mayTrustWrongClocks() {
     Plan plan = world.plan();
-    return plan.allows(FeatureGate.REAL_TIME)
-        && Integer.bitCount(doubtful) >= (plan.changesCluster() ? 1 : plan.cluster().quorum());
+    return Integer.bitCount(doubtful) >= (plan.changesCluster() ? 1 : plan.cluster().quorum());
   }
 
   /** Whether a wall clock was behind. In a bare majority, one such clock hides a downtime. */
@@ -122,10 +120,7 @@ public final class ReferenceClock {
       doubtful |= stepped & 1 << (node.id() - 1);
     } else if (event == Trace.LEADER && mayTrustWrongClocks()) {
       toleranceNanos += WRONG_CLOCKS_NANOS;
-    } else if (event == Trace.LEADER
-        && drifts
-        && hasRestarted
-        && world.plan().allows(FeatureGate.REAL_TIME)) {
+    } else if (event == Trace.LEADER && drifts && hasRestarted) {
       toleranceNanos += DRIFT_NANOS;
     }
   }

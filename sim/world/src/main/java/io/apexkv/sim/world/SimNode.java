@@ -13,6 +13,7 @@ import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.DatagramNetwork;
 import io.apexkv.sim.network.PeerPort;
 import io.apexkv.sim.network.ServerPort;
+import io.apexkv.sim.plan.Program;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -20,8 +21,6 @@ import java.util.function.Consumer;
 
 /** A machine: a disk and a clock that outlive the processes that run on it, one at a time. */
 public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Receiver {
-
-  static final int NOT_HELD = Integer.MAX_VALUE;
 
   private static final long GONE_DIAL_NANOS = 5_000_000_000L;
   private static final int HALF = Luck.MILLION / 2;
@@ -68,8 +67,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** Whether processes that begin here have only the memory without which none starts. */
   boolean hasLeastMemory;
 
-  /** The level at which processes that begin here hold the cluster, until their upgrade. */
-  int heldLevel = NOT_HELD;
+  Program program = Program.CURRENT;
 
   /** A server needs room on its disk until its first start is over. */
   boolean needsRoom = true;
@@ -241,9 +239,9 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     return saysDiskIsFull;
   }
 
-  /** The highest cluster level that its next process allows. */
-  public int maxLevel() {
-    return Math.min(heldLevel, world.plan().level());
+  /** What its processes run. */
+  public Program program() {
+    return program;
   }
 
   /** Whether it runs a node of another cluster. Only servers reach it, and no oracle watches it. */

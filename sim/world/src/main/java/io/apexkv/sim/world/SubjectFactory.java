@@ -12,10 +12,11 @@ public interface SubjectFactory {
   /**
    * Makes a kernel.
    *
+   * @param level the level of its program
    * @param seed the seed of its own luck
    * @param lateness what its engines ask whether to answer late
    */
-  Subject boot(Config config, long seed, Host host, Lateness lateness);
+  Subject boot(Config config, int level, long seed, Host host, Lateness lateness);
 
   /** The factory for one world, whose kernels may share the state of observers. */
   default SubjectFactory forWorld() {

@@ -2,7 +2,6 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.ClusterIdentity;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Member;
@@ -231,6 +230,11 @@ public final class World {
     return maps.newestVersion();
   }
 
+  /** Whether the first leader of group 0 has given the cluster its identity. */
+  public boolean hasIdentity() {
+    return newestMap().incarnation() != 0;
+  }
+
   /** Whether the administrator waits for a change, or replicas are on the move. */
   public boolean isChanging() {
     return !administrator().isIdle() || !newestMap().isSettled();
@@ -376,7 +380,7 @@ public final class World {
         cluster.durability(),
         "simulated",
         node.id() > cluster.founders(),
-        new Compatibility(node.maxLevel()),
+        node.program().compatibility(),
         cluster.spilling(),
         cluster.knobsOf(node.id()).onReached(this::reached));
   }

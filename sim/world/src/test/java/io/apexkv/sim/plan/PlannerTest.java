@@ -54,11 +54,9 @@ class PlannerTest {
         }
       }
       if (kind == FaultKind.GROUP_CUT || kind == FaultKind.ALTER) {
-        continue; // their features plan them, at level 2
+        continue; // their features plan them
       }
-      // Half of the seeds stay below level 2, for a while or for good.
-      boolean needsLevel = kind == FaultKind.RESTORE || kind == FaultKind.STRANGER;
-      int count = needsLevel ? 2 * on : on;
+      int count = on;
       boolean isSpecial =
           List.of(FaultKind.UNEVEN_MEMORY, FaultKind.DOWNTIME, FaultKind.UPGRADE).contains(kind);
       int least = isSpecial ? SEEDS / 24 : SEEDS / 3;

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,16 +55,6 @@ class ProfileTest {
             .filter(Planner.SWARM_FAULTS::contains)
             .distinct()
             .toList());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"UPGRADE,200", "UPGRADE_TO_3,300", "UPGRADE_TO_4,500"})
-  void upgradesStartAtEveryReleasedLevel(SwarmOption upgrade, double ofThousand) {
-    long count =
-        LongStream.range(0, 1000)
-            .filter(seed -> Profile.UPGRADES.config(seed).has(upgrade))
-            .count();
-    assertEquals(ofThousand, (double) count, 50);
   }
 
   @Test

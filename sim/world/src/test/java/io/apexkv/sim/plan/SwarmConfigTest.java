@@ -28,12 +28,7 @@ class SwarmConfigTest {
       for (SwarmOption other : SwarmOption.values()) {
         Predicate<SwarmConfig> hasBoth = recipe -> recipe.has(one) && recipe.has(other);
         SwarmConfig min = SwarmConfig.of(1, one, other);
-        assertEquals(
-            hasBoth.test(min)
-                || hasBoth.test(
-                    min.with(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3, SwarmOption.LEVEL_4)),
-            RECIPES.stream().anyMatch(hasBoth),
-            one + " and " + other);
+        assertEquals(hasBoth.test(min), RECIPES.stream().anyMatch(hasBoth), one + " and " + other);
       }
     }
   }

@@ -71,24 +71,20 @@ class EverythingIsSentTest {
         .forEach(label -> unused.add("mark " + label));
 
     run(Features.plan(SwarmConfig.of(1, SwarmOption.SMALL_DISKS)));
-    small(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3)
+    small()
         .filter(plan -> plan.cluster().groups() == 2 && plan.seed() % 3 == 0)
         .filter(Needs.any(FaultKind.RESTORE))
         .limit(MAX_RUNS)
         .takeWhile(plan -> unused.contains("command PAUSE_WRITES"))
         .forEach(this::run);
-    small(
-            SwarmOption.LEVEL_2,
-            SwarmOption.LEVEL_3,
-            SwarmOption.LEVEL_4,
-            SwarmOption.CROSS_PARTITION)
+    small(SwarmOption.CROSS_PARTITION)
         .filter(plan -> plan.cluster().groups() == 2)
         .limit(MAX_RUNS)
         .takeWhile(plan -> unused.contains("command LONG_READ"))
         .forEach(this::run);
     fitting(SwarmOption.LOST_MAJORITY, SwarmOption.KEYSPACES).limit(1).forEach(this::run);
-    fitting(SwarmOption.LEVEL_2, SwarmOption.HISTORY).limit(1).forEach(this::run);
-    fitting(SwarmOption.LEVEL_2, SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY)
+    fitting(SwarmOption.HISTORY).limit(1).forEach(this::run);
+    fitting(SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY)
         .filter(plan -> KINDS.stream().allMatch(kind -> Needs.any(kind).test(plan)))
         .limit(MAX_RUNS)
         .takeWhile(plan -> !unused.isEmpty())
@@ -123,8 +119,8 @@ class EverythingIsSentTest {
           }
 
           @Override
-          public Subject boot(Config config, long seed, Host host, Lateness lateness) {
-            Subject subject = KernelSubject.FACTORY.boot(config, seed, host, lateness);
+          public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
+            Subject subject = KernelSubject.FACTORY.boot(config, level, seed, host, lateness);
             Inputs inputs = proxy(Inputs.class, (_, input, words) -> give(subject, input, words));
             return proxy(
                 Subject.class,

@@ -43,8 +43,8 @@ class HealedTest {
   private static final List<RepairTracker.Open> NOT_STUCK =
       List.of(new RepairTracker.Open(new DamageLocation(DamagedPart.LOG, null), 0, 0, 0, false));
 
-  private static Run run(int level, String faults, SubjectFactory factory) {
-    String text = "# Damage.\nelection 90ms\nthink 50ms\nsafety 1s\nliveness 500ms\nlevel " + level;
+  private static Run run(String faults, SubjectFactory factory) {
+    String text = "# Damage.\nelection 90ms\nthink 50ms\nsafety 1s\nliveness 500ms";
     return new Run(ScenarioReader.read("plan", text + "\n" + faults).plan(), factory, Set.of());
   }
 
@@ -57,18 +57,18 @@ class HealedTest {
 
   @Test
   void oneNodeHealsAlsoFromZeros() {
-    RunResult result = run(2, ONE.replace("flipped", "erased"), KernelSubject.FACTORY).run();
+    RunResult result = run(ONE.replace("flipped", "erased"), KernelSubject.FACTORY).run();
     assertNull(result.failure());
     assertTrue(result.marks().keySet().containsAll(Set.of("damage found", "damage repaired")));
   }
 
   @Test
   void allNodesMayStopIfTheySaySo() {
-    RunResult result = run(2, ALL, KernelSubject.FACTORY).run();
+    RunResult result = run(ALL, KernelSubject.FACTORY).run();
     assertNull(result.failure());
     assertTrue(result.marks().containsKey("stopped by damage"));
     assertTrue(result.marks().containsKey(Exemption.STOPPED_CLUSTER.label()));
-    assertFails(run(2, ALL, Sabotage.reporting(NOT_STUCK)), "no node says");
+    assertFails(run(ALL, Sabotage.reporting(NOT_STUCK)), "no node says");
   }
 
   @ParameterizedTest
@@ -84,7 +84,7 @@ class HealedTest {
 
   @Test
   void repairableDamageSparesAMajority() {
-    Run run = run(2, ALL.replace("flipped", "repairable flipped"), KernelSubject.FACTORY);
+    Run run = run(ALL.replace("flipped", "repairable flipped"), KernelSubject.FACTORY);
     RunResult result = run.run();
     assertNull(result.failure());
     assertTrue(result.livenessOk() > 0);
@@ -93,7 +93,7 @@ class HealedTest {
 
   @Test
   void aPlanWithRepairableDamageMayNotStop() {
-    Run run = run(2, ALL.replace("flipped", "repairable flipped"), KernelSubject.FACTORY);
+    Run run = run(ALL.replace("flipped", "repairable flipped"), KernelSubject.FACTORY);
     World world = run.world();
     PlannedDamage unplanned = new PlannedDamage(CorruptionKind.FLIPPED, CorruptionSite.LAST_BATCH);
     world.after(
@@ -104,7 +104,7 @@ class HealedTest {
 
   @Test
   void aNodeHalts() {
-    Run run = run(2, ONE, KernelSubject.FACTORY);
+    Run run = run(ONE, KernelSubject.FACTORY);
     World world = run.world();
     world.after(
         SAFETY_NANOS - 1,
@@ -124,26 +124,25 @@ class HealedTest {
     DamageLocation copies = new DamageLocation(DamagedPart.LOCAL_GROUP, null);
     SubjectFactory lying =
         Sabotage.reporting(List.of(new RepairTracker.Open(copies, Config.LOCAL_GROUP, 0, 0, true)));
-    assertFails(
-        run(2, ONE, lying), "does not repair its quorum copies of group 1025, and is stuck");
+    assertFails(run(ONE, lying), "does not repair its quorum copies of group 1025, and is stuck");
   }
 
   @Test
   void anAlteredReplicaIsOutvotedAlsoIfItCrashesInItsRepair() {
     String alter = "dels 0\nfault alter on leader group 1 from 900ms until 950ms\n";
-    RunResult result = run(2, alter, KernelSubject.FACTORY).run();
+    RunResult result = run(alter, KernelSubject.FACTORY).run();
     assertNull(result.failure());
     assertTrue(result.marks().containsKey("replica outvoted"));
   }
 
   @Test
   void aRepairNeverEnds() {
-    assertFails(run(2, ONE, Sabotage.reporting(NOT_STUCK)), "does not repair its log");
+    assertFails(run(ONE, Sabotage.reporting(NOT_STUCK)), "does not repair its log");
   }
 
   @Test
   void aNodeFindsDamageThatNobodyMade() {
-    Run run = run(2, ONE, KernelSubject.FACTORY);
+    Run run = run(ONE, KernelSubject.FACTORY);
     World world = run.world();
     world.after(
         SAFETY_NANOS / 2,
@@ -157,7 +156,7 @@ class HealedTest {
 
   @Test
   void offlineVerificationFindsDamageThatNobodyMade() {
-    Run run = run(2, ONE, KernelSubject.FACTORY);
+    Run run = run(ONE, KernelSubject.FACTORY);
     World world = run.world();
     world.after(SAFETY_NANOS / 2, () -> world.node(2).disk().flipBit(Superblock.FILE, 0));
     world.after(SAFETY_NANOS / 2 + 1, () -> world.operator().kill(2));
@@ -166,7 +165,7 @@ class HealedTest {
 
   @Test
   void damageComesBackAtTheLastStart() {
-    Run run = run(2, ONE, KernelSubject.FACTORY);
+    Run run = run(ONE, KernelSubject.FACTORY);
     World world = run.world();
     world.observe(
         new WorldObserver() {
@@ -182,7 +181,7 @@ class HealedTest {
 
   @Test
   void damageOutlivesTheScrubs() {
-    Run run = run(2, ONE, KernelSubject.FACTORY);
+    Run run = run(ONE, KernelSubject.FACTORY);
     World world = run.world();
     world.observe(
         new WorldObserver() {

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.RepairTracker;
+import io.apexkv.sim.plan.Program;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
@@ -35,6 +36,10 @@ public final class Sabotage {
   static final SubjectFactory NOT_HELD =
       around(config -> config.with(Compatibility.DEFAULT), host -> host);
 
+  /** The kernel is always told to hold the cluster's level. */
+  static final SubjectFactory ALWAYS_HELD =
+      around(config -> config.with(Program.HELD.compatibility()), host -> host);
+
   /** Changes the first frame of each {@code send} or {@code reply} in place. */
   static SubjectFactory alteringFrames(String effect, Consumer<ByteBuffer> change) {
     return altering(
@@ -53,8 +58,8 @@ public final class Sabotage {
       }
 
       @Override
-      public Subject boot(Config config, long seed, Host host, Lateness lateness) {
-        Subject subject = KernelSubject.FACTORY.boot(config, seed, host, lateness);
+      public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
+        Subject subject = KernelSubject.FACTORY.boot(config, level, seed, host, lateness);
         InvocationHandler handler =
             (proxy, method, arguments) ->
                 method.getName().equals("openDamage") ? open : method.invoke(subject, arguments);
@@ -78,8 +83,9 @@ public final class Sabotage {
       }
 
       @Override
-      public Subject boot(Config config, long seed, Host host, Lateness lateness) {
-        return KernelSubject.FACTORY.boot(configs.apply(config), seed, hosts.apply(host), lateness);
+      public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
+        return KernelSubject.FACTORY.boot(
+            configs.apply(config), level, seed, hosts.apply(host), lateness);
       }
     };
   }

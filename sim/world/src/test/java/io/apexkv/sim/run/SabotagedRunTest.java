@@ -5,12 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
@@ -28,7 +25,6 @@ import org.junit.jupiter.api.Test;
 class SabotagedRunTest {
 
   private static final int COMMAND_AT = 4;
-  private static final int ENTRY_KIND_AT = 4;
   private static final long SECOND = 1_000_000_000L;
 
   /** Without faults, and with clients that ask little. */
@@ -46,44 +42,37 @@ class SabotagedRunTest {
     assertTrue(failure.message().contains(words), failure::toString);
   }
 
-  @Test
-  void aDiskRisesInAHeldCluster() {
-    assertFails(calm(), Sabotage.NOT_HELD, "held-level", "writes disk format 7");
-  }
-
-  @Test
-  void aDiskRisesBeforeTheUpgrade() {
-    Plan plan = calm(SwarmOption.LEVEL_2);
+  /** All nodes restart as programs that allow this level. */
+  private static Plan upgradeAllowing(int level) {
+    Plan plan = calm().withWholeCore();
     int all = plan.cluster().everyNode();
-    Fault upgrade = new Fault(FaultKind.UPGRADE, 3 * SECOND, 4 * SECOND, all, 0, 0, 0);
-    assertFails(
-        plan.withFaults(List.of(upgrade), FaultKind.UPGRADE),
-        Sabotage.NOT_HELD,
-        "held-level",
-        "writes disk format 7");
+    return plan.plus(List.of(new Fault(FaultKind.UPGRADE, SECOND, 2 * SECOND, all, 0, 0, level)));
   }
 
   @Test
-  void aDiskRisesToLevel3WhileOneServerHoldsLevel2() {
-    Fault upgrade = new Fault(FaultKind.UPGRADE, 3 * SECOND, 4 * SECOND, 1, 0, 0, 2);
-    assertFails(
-        calm(SwarmOption.LEVEL_2, SwarmOption.LEVEL_3)
-            .withFaults(List.of(upgrade), FaultKind.UPGRADE),
-        Sabotage.NOT_HELD,
-        "held-level",
-        "writes disk format 7");
+  void theLevelRisesInAHeldCluster() {
+    assertFails(upgradeAllowing(4), Sabotage.NOT_HELD, "held-level", "the level has risen");
   }
 
   @Test
-  void anEntryOfLevel2IsSentInAHeldCluster() {
-    SubjectFactory jumps = Sabotage.alteringFrames("send", SabotagedRunTest::makeJump);
-    assertFails(calm(), jumps, "held-level", "sends an entry of level 2");
+  void theLevelStaysAfterAnUpgrade() {
+    assertFails(upgradeAllowing(5), Sabotage.ALWAYS_HELD, "held-level", "but it stays");
   }
 
-  private static void makeJump(ByteBuffer frame) {
-    int body = PeerFrame.HEADER_BYTES;
-    if (PeerFrame.kind(frame, 0) == PeerFrame.APPEND && Append.count(frame, body) > 0) {
-      frame.put(body + Append.FIXED_BYTES + ENTRY_KIND_AT, (byte) EntryCodec.JUMP);
+  @Test
+  void aHeldClusterServesNoRead() {
+    SubjectFactory refuses = Sabotage.alteringFrames("reply", SabotagedRunTest::hideIndex);
+    Plan plan = upgradeAllowing(4);
+    assertFails(
+        plan.with(plan.cluster(), plan.workload().withActivities(List.of())),
+        refuses,
+        "held-level",
+        "serves no read");
+  }
+
+  private static void hideIndex(ByteBuffer answer) {
+    if (ClientFrame.command(answer, 0) == ClientAnswer.INDEX) {
+      answer.put(COMMAND_AT, (byte) ClientAnswer.OK);
     }
   }
 

@@ -64,7 +64,6 @@ class PlanScenarioTest {
         # A lone leader stands still for longer than its leases live.
         seed 3
         nodes 1
-        level 2
         transaction-clients 4
         session-clients 0
         plain-clients 0
@@ -83,7 +82,6 @@ class PlanScenarioTest {
         # A lone leader commits nothing for longer than its leases live.
         seed 3
         nodes 1
-        level 2
         transaction-clients 4
         session-clients 0
         plain-clients 0

@@ -20,7 +20,6 @@ class ForeignNodeInjectorTest {
                   # A test.
                   nodes 4
                   spares 1
-                  level 2
                   election 60ms
                   heartbeat 20ms
                   fault join on 4 from 600ms

@@ -31,7 +31,7 @@ final class ToyKernel implements Inputs, Subject {
     }
 
     @Override
-    public Subject boot(Config config, long seed, Host host, Lateness lateness) {
+    public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
       ToyKernel kernel = new ToyKernel(this, config.node(), host);
       made.add(kernel);
       return kernel;

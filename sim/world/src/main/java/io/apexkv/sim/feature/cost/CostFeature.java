@@ -1,7 +1,6 @@
 package io.apexkv.sim.feature.cost;
 
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -39,10 +38,7 @@ public final class CostFeature implements Feature {
           MvccProbes::expiringLeases);
 
   public static final FeatureKind KIND =
-      new FeatureKind(
-              Needs.gate(FeatureGate.BOUNDED_EXPIRY).and(Needs.clients(ExtraWorkload.COST)),
-              CostFeature::new,
-              NAME)
+      new FeatureKind(Needs.clients(ExtraWorkload.COST), CostFeature::new, NAME)
           .drawing(SwarmOption.COST, CostFeature::draw);
 
   private static final Mark PROBED = KIND.mark("cost probed", "requests kept within their budgets");

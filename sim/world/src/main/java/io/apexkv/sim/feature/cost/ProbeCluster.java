@@ -86,7 +86,7 @@ final class ProbeCluster {
     world = new World(plan(parent.plan()), parent.factory());
     client = newClient();
     check = new CostChecker(this, onExcess);
-    ProbeClient.await(world, () -> world.newestMap().level() == world.plan().level());
+    ProbeClient.await(world, world::hasIdentity);
     world.runUntil(world.nowNanos() + 3_000 * MILLI);
   }
 
@@ -100,7 +100,6 @@ final class ProbeCluster {
     Timing timing = new Timing(1_000 * MILLI, 100 * MILLI);
     Cluster cluster =
         new Cluster(prng.chance(1, 6) ? 3 : 1, 1, timing, LIMITS, CHUNK_BYTES, 1024)
-            .withLevel(parent.level())
             .with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableBytes))
             .withKnobs(knobs);
     Latency disk = new Latency((200 + random(400)) * MICRO, 50 * MICRO, 0, 1);

@@ -7,13 +7,11 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.RunContext;
-import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.world.AdministratorLink;
 import java.nio.ByteBuffer;
@@ -51,9 +49,7 @@ final class BankClient extends SimClient {
     if (CrossPartitionFeature.isEnabled(world)) {
       think(this::act);
       think(this::forward);
-      if (Needs.gate(FeatureGate.CROSS_PARTITION_READS).test(world.plan())) {
-        think(this::auditAnywhere);
-      }
+      think(this::auditAnywhere);
       world.plan().faults().stream().mapToLong(Fault::atNanos).distinct().forEach(this::burstAt);
     } else {
       think(this::start);

@@ -114,7 +114,7 @@ final class CrossPartitionClient extends JournalingClient {
       later(1 + prng.below(MEAN_THINK_NANOS / 8), this::die);
     }
     int family = (int) prng.below(FAMILIES);
-    switch ((int) prng.below(CrossPartitionFeature.hasLockFreeReads(world) ? 22 : 16)) {
+    switch ((int) prng.below(CrossPartitionFeature.isEnabled(world) ? 22 : 16)) {
       case 0, 1 -> useLock();
       case 2 -> useLease();
       case 3, 4 -> raceReads(families.get(family));

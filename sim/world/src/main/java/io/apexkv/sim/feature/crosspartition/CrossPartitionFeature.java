@@ -4,7 +4,6 @@ import io.apexkv.checker.transactions.Submission;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -39,9 +38,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-              Needs.gate(FeatureGate.CROSS_PARTITION_TRANSACTIONS)
-                  .and(Needs.clients(ExtraWorkload.CROSS_PARTITION))
-                  .and(plan -> plan.cluster().groups() > 1),
+              Needs.clients(ExtraWorkload.CROSS_PARTITION).and(plan -> plan.cluster().groups() > 1),
               CrossPartitionFeature::new,
               "serializable",
               Bank.NAME,
@@ -93,22 +90,13 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     return world.newestMap().policy().crossPartitionTransactions();
   }
 
-  static boolean hasLockFreeReads(World world) {
-    return isEnabled(world) && world.newestMap().allows(FeatureGate.CROSS_PARTITION_READS);
-  }
-
   @Override
   public void prepare() {
     enable(new AdministratorLink(world));
   }
 
   private void enable(AdministratorLink link) {
-    if (isResting || isEnabled(world)) {
-      return;
-    }
-    if (!world.newestMap().allows(FeatureGate.CROSS_PARTITION_TRANSACTIONS)) {
-      world.after(STEP_NANOS, () -> enable(link));
-    } else {
+    if (!isResting && !isEnabled(world)) {
       link.change(new MapChange.EnableCrossPartitionTransactions(), _ -> enable(link));
     }
   }
@@ -132,7 +120,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     if (isEnabled(world)) {
       new HotKeys(context, bank).run();
     }
-    if (hasLockFreeReads(world) && !context.plan().cluster().hasFewChunks()) {
+    if (isEnabled(world) && !context.plan().cluster().hasFewChunks()) {
       ReadProgress.check(context, bank);
     }
     context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);

@@ -1,6 +1,5 @@
 package io.apexkv.sim.feature.crosspartition;
 
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.world.SimNode;
@@ -22,7 +21,7 @@ final class LeaderLink {
             .filter(node -> node.subject() != null && world.newestMap().server(node.id()) != null)
             .sorted(Comparator.comparing(node -> !leads(node, 1)))
             .toList();
-    if (nodes.size() < 3 || !world.newestMap().allows(FeatureGate.RELAYS)) {
+    if (nodes.size() < 3) {
       return false;
     }
     // Hot keys are in groups 1 and 2. The transfer may fail, as with a full disk.

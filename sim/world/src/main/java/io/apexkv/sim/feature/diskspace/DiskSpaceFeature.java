@@ -135,10 +135,7 @@ public final class DiskSpaceFeature implements Feature, WorldObserver {
   }
 
   private void fillAndFree(@Nullable String keyspace, long maxBytes, boolean hasForeignFiles) {
-    boolean hasLongKeys =
-        hasForeignFiles
-            && (keyspace == null || !SmallDisks.mayOverflowWithTombstones(context.plan()));
-    DiskFillClient filler = context.add(new DiskFillClient(context, keyspace, hasLongKeys));
+    DiskFillClient filler = context.add(new DiskFillClient(context, keyspace, hasForeignFiles));
     ForeignFiles foreign = new ForeignFiles(context.world());
     filler.fill(maxBytes);
     context.await(

@@ -2,8 +2,6 @@ package io.apexkv.sim.feature.diskspace;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.wire.FeatureGate;
-import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -11,7 +9,6 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Gives the servers of a plan disks of a fixed size, which a few hundred values fill. */
 final class SmallDisks {
@@ -33,18 +30,6 @@ final class SmallDisks {
 
   static boolean isSizeLimit(Fault fault) {
     return fault.kind() == FaultKind.DISK_FULL && fault.magnitude() > 0;
-  }
-
-  /**
-   * Whether the SSTables of a smaller disk may be unable to hold the quorum tombstones of the
-   * larger disks. Below level 3, a replica must also store the tombstones of keys that it never
-   * had.
-   */
-  static boolean mayOverflowWithTombstones(Plan plan) {
-    Stream<Fault> limits = plan.faults().stream().filter(SmallDisks::isSizeLimit);
-    return Needs.TABLES.test(plan)
-        && !plan.allows(FeatureGate.TOMBSTONE_ADMISSION)
-        && limits.mapToLong(Fault::magnitude).distinct().count() > 1;
   }
 
   /** In half of the plans all disks are equal. In the others one is smaller than the rest. */

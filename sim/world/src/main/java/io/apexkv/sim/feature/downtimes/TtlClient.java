@@ -7,7 +7,6 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.downtimes.TtlOracle.Guarantee;
@@ -35,12 +34,10 @@ final class TtlClient extends SimClient {
   private static final String LOCK = "d{time}lock";
   private static final long PAUSE_NANOS = 100_000_000;
 
-  /** A clock drifts by at most 5 percent. Below level 2, log time may be off by 10 percent more. */
+  /** A clock drifts by at most 5 percent. */
   private static final int DRIFT_PERCENT = 6;
 
-  private static final int LOW_LEVEL_PERCENT = 16;
-
-  /** A node has saved its clock once it is seen this often at level 2 with no write in flight. */
+  /** A node has saved its clock once it is seen this often with no write in flight. */
   private static final int SIGHTINGS = 2;
 
   private final CoreDriver core;
@@ -153,8 +150,7 @@ final class TtlClient extends SimClient {
 
   private boolean isPrepared(SimNode node) {
     Subject subject = node.subject();
-    boolean isPrepared =
-        subject != null && subject.bootId() != 0 && subject.map().allows(FeatureGate.REAL_TIME);
+    boolean isPrepared = subject != null && subject.bootId() != 0;
     for (int group = 1; subject != null && group <= world.plan().cluster().groups(); group++) {
       isPrepared = isPrepared && subject.replica(group).appliedIndex() > 0;
     }
@@ -169,9 +165,9 @@ final class TtlClient extends SimClient {
 
   private Guarantee guarantee() {
     ReferenceClock calendar = world.calendar();
-    boolean allKnowTheLevel = areAllPrepared && !hasSwappedDisks();
-    int percent = !allKnowTheLevel ? LOW_LEVEL_PERCENT : calendar.drifts() ? DRIFT_PERCENT : 0;
-    boolean countsDowntime = allKnowTheLevel && !mayMissDowntime && !calendar.wasSetBack();
+    int percent = calendar.drifts() ? DRIFT_PERCENT : 0;
+    boolean countsDowntime =
+        areAllPrepared && !hasSwappedDisks() && !mayMissDowntime && !calendar.wasSetBack();
     world.exempts(Exemption.MISSED_DOWNTIME, !countsDowntime && calendar.downNanos() > 0);
     return new Guarantee(
         percent,

@@ -3,7 +3,6 @@ package io.apexkv.sim.feature.healing;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.parking.ParkingFeature;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Cluster;
@@ -29,7 +28,7 @@ final class CorruptionPlanner {
 
   private static final long MILLI = 1_000_000L;
 
-  /** Few clusters reach level 2 before this time. */
+  /** Few clusters have data before this time. */
   private static final long BEGIN_NANOS = 800 * MILLI;
 
   private static final List<CorruptionKind> CORRUPTION_KINDS = List.of(CorruptionKind.values());
@@ -136,7 +135,7 @@ final class CorruptionPlanner {
       faults.replaceAll(CorruptionPlanner::repairable);
     }
     // Range repair exists for corruption on every node, so none of this is withheld.
-    if (Needs.TABLES.and(Needs.gate(FeatureGate.RANGE_REPAIR)).test(plan)
+    if (Needs.TABLES.test(plan)
         && canLoseLog()
         && !losesMajority()
         && (prng.chance(1, 2) || mayStop)) {

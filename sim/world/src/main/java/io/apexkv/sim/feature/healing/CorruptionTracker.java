@@ -1,7 +1,6 @@
 package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.plan.CorruptionKind;
 import io.apexkv.sim.world.SimNode;
@@ -32,14 +31,14 @@ final class CorruptionTracker {
     }
   }
 
-  /** Records an injection, at the cluster's current level. */
-  void add(SimNode node, FileId file, CorruptionKind kind, int level) {
+  /** Records an injection. */
+  void add(SimNode node, FileId file, CorruptionKind kind) {
     add(node, file);
     boolean isInTableBlocks =
         file.kind() == FileId.Kind.TABLE
             && kind != CorruptionKind.TRUNCATED
             && kind != CorruptionKind.MISSING;
-    if (!isInTableBlocks || !FeatureGate.RANGE_REPAIR.isOpenAt(level)) {
+    if (!isInTableBlocks) {
       mayRebuild.set(node.id());
     }
   }

@@ -6,7 +6,6 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.lsm.GroupRepair;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.disk.SectorRange;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -55,10 +54,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
                           && !PlannedDamage.of(fault.magnitude()).isRepairable());
 
   public static final FeatureKind KIND =
-      new FeatureKind(
-              Needs.gate(FeatureGate.SELF_REPAIR).and(Needs.any(FaultKind.DAMAGE)),
-              DiskCorruptionFeature::new,
-              RepairOracle.NAME)
+      new FeatureKind(Needs.any(FaultKind.DAMAGE), DiskCorruptionFeature::new, RepairOracle.NAME)
           .drawing(SwarmOption.DAMAGE, CorruptionPlanner::addTo);
 
   static final Mark SEVERAL_DAMAGED =
@@ -72,10 +68,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
       KIND.mark(
           "leaves refilled",
           "a server repaired the quorum copies of a corrupt table block",
-          Needs.TABLES
-              .and(Needs.gate(FeatureGate.RANGE_REPAIR))
-              .and(Needs.PEERS)
-              .and(plan -> !plan.keyspaces().isEmpty()));
+          Needs.TABLES.and(Needs.PEERS).and(plan -> !plan.keyspaces().isEmpty()));
 
   static final Mark STOPPED_BY_DAMAGE =
       KIND.mark("stopped by damage", "the rules allowed no repair, and a node said so", MAY_STOP);
@@ -111,7 +104,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   @Override
   public void damaged(SimNode node, PlannedDamage damage, SectorRange range) {
-    tracker.add(node, range.file(), damage.corruption(), world.newestMap().level());
+    tracker.add(node, range.file(), damage.corruption());
     if (isRepairing(node)) {
       world.mark(DAMAGE_IN_REPAIR);
     }

@@ -6,7 +6,6 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.Configuration.Row;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -81,7 +80,7 @@ public final class MemoryCorruptionFeature implements Feature, WorldObserver {
    */
   private static Plan draw(Plan plan) {
     Prng prng = Planner.section(plan, PLAN_SECTION);
-    if (!Needs.gate(FeatureGate.CONSISTENCY_CHECKS).and(Needs.PEERS).test(plan)
+    if (!Needs.PEERS.test(plan)
         || plan.cluster().hasFewChunks()
         || Needs.TABLES.test(plan)
         || prng.chance(1, 2)) {
@@ -119,9 +118,6 @@ public final class MemoryCorruptionFeature implements Feature, WorldObserver {
 
   @Override
   public void settle() {
-    if (!world.newestMap().allows(FeatureGate.CONSISTENCY_CHECKS)) {
-      return; // replicas compare digests only from level 2
-    }
     if (world.exempts(
         Exemption.NO_ALTERATION, context.plan().core() != context.plan().cluster().everyNode())) {
       return; // the others might lack a majority

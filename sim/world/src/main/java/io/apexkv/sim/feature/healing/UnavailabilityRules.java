@@ -8,7 +8,6 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.oracle.ConfigurationChain;
 import io.apexkv.sim.plan.PlannedKeyspace;
 import io.apexkv.sim.world.ReplicaView;
@@ -29,8 +28,7 @@ import java.util.stream.IntStream;
  *   <li>Both superblock files of a node are corrupt.
  *   <li>A group has no leader, and its healthy voters are not a quorum. If some have only lost
  *       entries or state, no other replica can supply them.
- *   <li>A key has no intact copy; see {@link LostKeys}. Below level 3, it is enough that each
- *       replica lacks some key. Corrupt table blocks excuse nothing else.
+ *   <li>A key has no intact copy; see {@link LostKeys}. Corrupt table blocks excuse nothing else.
  *   <li>A server has lost its copies of a quorum keyspace, and the others can't vouch for them: R
  *       or W is 1, or another server is dead or has lost its copies too. Corrupt table blocks on
  *       two servers count only if they hit the same Merkle leaf.
@@ -67,9 +65,6 @@ final class UnavailabilityRules {
     for (int group = 0; group <= world.plan().cluster().groups(); group++) {
       if (lacksMajority(group)) {
         return "group " + group + " has no healthy majority";
-      }
-      if (lacksIntactReplica(group)) {
-        return "group " + group + " has no intact replica, and range repair needs level 3";
       }
       ByteBuffer key = lostKey(group);
       if (key != null) {
@@ -162,28 +157,6 @@ final class UnavailabilityRules {
       return false;
     }
     return holders.stream().noneMatch(node -> isElectable(node, group));
-  }
-
-  private boolean lacksIntactReplica(int group) {
-    List<SimNode> holders =
-        servers().stream()
-            .filter(node -> has(node, group) && !view(node, group).isStateLost())
-            .toList();
-    List<SimNode> corrupt =
-        holders.stream().filter(node -> new LostKeys(List.of(node), group).find() != null).toList();
-    return !world.newestMap().allows(FeatureGate.RANGE_REPAIR)
-        && !corrupt.isEmpty()
-        && holders.stream()
-            .allMatch(
-                node ->
-                    corrupt.contains(node)
-                        || corrupt.stream().anyMatch(source -> needsSnapshot(node, source, group)));
-  }
-
-  private static boolean needsSnapshot(SimNode node, SimNode source, int group) {
-    long last = view(node, group).lastIndex();
-    return last < view(source, group).appliedIndex()
-        && view(source, group).termAt(last) != view(node, group).termAt(last);
   }
 
   private @Nullable ByteBuffer lostKey(int group) {

@@ -72,7 +72,6 @@ final class KeyspacePlans {
         usual.chunkBytes(),
         usual.memoryChunks() + (usual.hasFewChunks() ? EXTRA_CHUNKS : 0),
         usual.durability(),
-        usual.spares(),
-        usual.level());
+        usual.spares());
   }
 }

@@ -13,7 +13,6 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.LsmImage;
@@ -127,11 +126,6 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
 
   // Kernels report these marks as the Trace events of the same names.
   static {
-    KIND.mark(
-        "entries relocated",
-        "uncommitted entries held up a log in which other groups went on, and were written again",
-        Needs.any(FaultKind.DISK_FULL).and(Needs.gate(FeatureGate.LOG_PARKING).negate()),
-        60);
     KIND.mark(
         "hints delivered", "copies got the writes that a stand-in had kept for them", STAND_INS);
     KIND.mark(

@@ -9,13 +9,11 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.feature.RunContext;
-import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.SimNode;
@@ -64,8 +62,7 @@ final class StandingLocksClient extends SimClient implements WorldObserver {
   static boolean isIn(Plan plan) {
     return plan.workload().isDense()
         && plan.cluster().lowers(Knob.EXPIRY_BATCH_KEYS)
-        && !plan.cluster().hasFewChunks()
-        && Needs.gate(FeatureGate.BOUNDED_EXPIRY).test(plan);
+        && !plan.cluster().hasFewChunks();
   }
 
   @Override

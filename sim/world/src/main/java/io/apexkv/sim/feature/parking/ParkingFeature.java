@@ -3,7 +3,6 @@ package io.apexkv.sim.feature.parking;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -18,18 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tests parking, which at level 2 moves a stalled group's entries out of the shared WAL. One group
- * is partitioned while a client keeps another busy, and nodes crash while they park entries.
+ * Tests parking, which moves a stalled group's entries out of the shared WAL. One group is
+ * partitioned while a client keeps another busy, and nodes crash while they park entries.
  */
 public final class ParkingFeature implements Feature {
 
   private static final long MILLI = 1_000_000L;
 
   public static final FeatureKind KIND =
-      new FeatureKind(
-              Needs.gate(FeatureGate.LOG_PARKING).and(Needs.SMALL_LOG),
-              ParkingFeature::new,
-              WalTruncationCheck.NAME)
+      new FeatureKind(Needs.SMALL_LOG, ParkingFeature::new, WalTruncationCheck.NAME)
           .drawing(ParkingFeature::withGroupPartition);
 
   private ParkingFeature(RunContext context) {

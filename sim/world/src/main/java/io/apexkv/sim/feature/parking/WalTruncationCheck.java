@@ -1,6 +1,5 @@
 package io.apexkv.sim.feature.parking;
 
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -12,9 +11,8 @@ import io.apexkv.sim.world.WorldObserver;
 import java.util.List;
 
 /**
- * Checks that at level 2 a WAL that reaches its budget soon shrinks, even if some groups are
- * stalled, so that groups with a quorum keep writing. Only faults of the node's own disk or process
- * exempt it.
+ * Checks that a WAL that reaches its budget soon shrinks, even if some groups are stalled, so that
+ * groups with a quorum keep writing. Only faults of the node's own disk or process exempt it.
  */
 final class WalTruncationCheck implements WorldObserver {
   static final String NAME = "log-moves";
@@ -81,8 +79,7 @@ final class WalTruncationCheck implements WorldObserver {
     long bytes = subject.logBytes();
     if (bytes < world.plan().cluster().limits().logBudgetBytes()
         || bytes < logBytes[id]
-        || logBytes[id] < world.plan().cluster().limits().logBudgetBytes()
-        || !subject.map().allows(FeatureGate.LOG_PARKING)) {
+        || logBytes[id] < world.plan().cluster().limits().logBudgetBytes()) {
       movedNanos[id] = world.nowNanos();
     }
     logBytes[id] = bytes;

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A cluster of three founders at level 4, which servers join. It has no faults of its own. */
+/** A cluster of three founders, which servers join. It has no faults of its own. */
 final class GrowingCluster {
 
   static final int FOUNDERS = 3;
@@ -39,7 +39,7 @@ final class GrowingCluster {
         DrillPlans.cluster(FOUNDERS, groups, ELECTION_NANOS)
             .withServers(servers, servers - FOUNDERS);
     world = new World(DrillPlans.of(parent, parent.seed(), cluster), factory);
-    await("the start", () -> world.newestMap().level() == world.plan().level());
+    await("the start", world::hasIdentity);
   }
 
   void join(String address, int zone) {

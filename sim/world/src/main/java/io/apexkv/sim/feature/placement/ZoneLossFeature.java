@@ -4,11 +4,9 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
-import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.world.Administrator;
@@ -36,8 +34,7 @@ public final class ZoneLossFeature implements Feature {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-          Needs.gate(FeatureGate.HOST_AWARE_PLACEMENT)
-              .and(plan -> Planner.section(plan, SELECTION_SECTION).chance(1, 10)),
+          plan -> Planner.section(plan, SELECTION_SECTION).chance(1, 10),
           ZoneLossFeature::new,
           NAME);
 

@@ -7,7 +7,6 @@ import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.marks.RarePath;
-import io.apexkv.sim.oracle.ClusterLevelOracle;
 import io.apexkv.sim.oracle.CorruptBytes;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.world.ReplicaView;
@@ -21,7 +20,7 @@ import java.util.stream.IntStream;
 
 /**
  * Checks Raft's liveness: the healed nodes (the core) elect leaders, and converge. The other checks
- * declared here observe every run, as {@link ClusterLevelOracle} and in {@link Oracles}.
+ * declared here observe every run, in {@link Oracles}.
  */
 public final class RaftFeature implements Feature {
 
@@ -47,7 +46,6 @@ public final class RaftFeature implements Feature {
           "convergence",
           CorruptBytes.NAME,
           "durability",
-          ClusterLevelOracle.NAME,
           "leader-completeness",
           "log-matching",
           "never-back",
@@ -60,10 +58,6 @@ public final class RaftFeature implements Feature {
 
   private RaftFeature(RunContext context) {
     this.context = context;
-    if (context.isOn(ClusterLevelOracle.NAME)) {
-      context.world().observe(new ClusterLevelOracle(context.world()));
-    }
-
     context.oracles().onLoss(() -> context.world().mark(RarePath.COMMITTED_ENTRIES_LOST));
   }
 

@@ -7,7 +7,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.ClauseKind;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -126,10 +125,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
   /** A backup has only one cut, so more are searched while the clients run. */
   private void startProbes() {
     Plan plan = context.plan();
-    isProbing =
-        plan.cluster().groups() > 1
-            && plan.workload().has(ExtraWorkload.UNCOMMON_REQUESTS)
-            && plan.allows(FeatureGate.CONSISTENT_BACKUPS);
+    isProbing = plan.cluster().groups() > 1 && plan.workload().has(ExtraWorkload.UNCOMMON_REQUESTS);
     for (int prober = 1; prober <= CUT_PROBERS && isProbing; prober++) {
       probeCuts(new Prng(world.luck().draw(Purpose.FAULT, world.nowNanos(), prober, 0)));
     }

@@ -11,14 +11,12 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.sim.disk.LsmImage;
 import io.apexkv.sim.event.Purpose;
-import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
@@ -79,9 +77,6 @@ final class SimulatedBackup {
 
   private final World world;
 
-  /** Whether to act like an earlier release's command, which knows neither SSTables nor MVCC. */
-  private boolean isLegacyClient;
-
   private final AdministratorLink link;
   private final TreeMap<Long, GroupSnapshot> groups = new TreeMap<>();
   private final long beganNanos;
@@ -97,12 +92,7 @@ final class SimulatedBackup {
     beganNanos = world.nowNanos();
     prng = new Prng(world.luck().draw(Purpose.FAULT, beganNanos, 0, 0));
     captures = new SimulatedCaptures(world, prng);
-    isPointInTime =
-        world.plan().seed() % 3 == 0
-            && world.plan().cluster().groups() > 1
-            && world.newestMap().allows(FeatureGate.CONSISTENT_BACKUPS);
-    isLegacyClient =
-        !isPointInTime && world.plan().seed() % 2 == 1 && !Needs.HISTORY.test(world.plan());
+    isPointInTime = world.plan().seed() % 3 == 0 && world.plan().cluster().groups() > 1;
     saveNext();
   }
 
@@ -179,18 +169,14 @@ final class SimulatedBackup {
   private void save(long group, long version) {
     link.askUntil(
         ClientCommand.SAVE_SNAPSHOT,
-        isLegacyClient
-            ? ByteBuffer.allocate(16).putLong(0, group).putLong(8, version)
-            : ByteBuffer.allocate(24)
-                .putLong(0, group)
-                .putLong(8, version)
-                .putLong(
-                    16, isPointInTime ? SnapshotOffer.POINT_IN_TIME : SnapshotOffer.TAKES_TABLES),
+        ByteBuffer.allocate(24)
+            .putLong(0, group)
+            .putLong(8, version)
+            .putLong(16, isPointInTime ? SnapshotOffer.POINT_IN_TIME : SnapshotOffer.TAKES_TABLES),
         answer -> ClientFrame.command(answer, 0) == ClientAnswer.SNAPSHOT || wouldTear(),
         offer -> {
-          if (wouldTear()) { // the operator starts again, with the current command
+          if (wouldTear()) { // the operator starts again, with a point-in-time backup
             isPointInTime = true;
-            isLegacyClient = false;
             groups.clear();
             saveNext();
             return;
@@ -241,9 +227,6 @@ final class SimulatedBackup {
     require(new Crc().of(saved.payload, 0, saved.payload.capacity()) == saved.header.crc(), source);
     ByteBuffer items =
         saved.payload.slice((int) saved.header.sessionBytes(), (int) saved.header.itemBytes());
-    if (isLegacyClient && LsmImage.hasManifest(items)) {
-      throw new Violation("client-protocol", "a client that knows no tables has got their rows");
-    }
     if (LsmImage.hasManifest(items)) {
       addTable(source, saved, new LsmImage(source.group, items), 0);
     } else {

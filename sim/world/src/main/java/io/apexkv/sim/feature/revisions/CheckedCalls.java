@@ -235,9 +235,6 @@ record CheckedCalls(RunContext context, MvccChecker checker, HistoryCalls calls,
     calls.status(
         callback(
             status -> {
-              if (checker.mayBeImportingAgain(status.floor())) {
-                return;
-              }
               checker.answered(baseline, status.revision());
               checker.observedCompactRevision(baseline, status.floor());
               checker.defer(status.revision(), () -> checkStatus(status));

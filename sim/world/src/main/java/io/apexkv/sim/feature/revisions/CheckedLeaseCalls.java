@@ -9,7 +9,6 @@ import io.apexkv.client.history.HistoryFailure.Reason;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.LeaseState;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -65,9 +64,7 @@ final class CheckedLeaseCalls {
   }
 
   void renew(long id) {
-    boolean isGuarded =
-        baseline.revision() % 2 == 0
-            && context.world().newestMap().allows(FeatureGate.LEASE_GUARDS);
+    boolean isGuarded = baseline.revision() % 2 == 0;
     HistorySender guarding = (_, then) -> renewGuarded(id, then);
     (isGuarded ? new HistoryCalls(guarding, checker.id()) : checked.calls())
         .renew(

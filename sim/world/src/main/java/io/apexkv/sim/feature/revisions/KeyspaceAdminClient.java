@@ -8,7 +8,6 @@ import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.LeaseState;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.RevisionRow;
 import io.apexkv.sim.feature.RunContext;
@@ -164,7 +163,7 @@ final class KeyspaceAdminClient extends MvccSimClient {
 
   /** Extends the grace period of some compactions. */
   private void holdSoon(MvccChecker checker, long revision) {
-    if (revision % 3 == 1 && world.newestMap().allows(FeatureGate.HISTORY_HOLDS)) {
+    if (revision % 3 == 1) {
       think(profile.graceMillis() * MILLI / 2 + 1, () -> hold(checker, revision));
     }
   }

@@ -22,7 +22,6 @@ final class MvccChecker {
   private final RunContext context;
   private final int id;
   private final long firstRevision;
-  private final boolean isImported;
   private final LeaseChecker leases;
   private final MvccModelBuilder replay;
   private final MvccReferenceModel model = new MvccReferenceModel();
@@ -43,7 +42,6 @@ final class MvccChecker {
     this.context = context;
     this.id = id;
     this.firstRevision = firstRevision;
-    isImported = compactRevision > 0;
     minCompactRevision = compactRevision;
     maxCompactRevision = compactRevision;
     observedNanos.put(firstRevision, context.world().nowNanos());
@@ -155,19 +153,6 @@ final class MvccChecker {
               + " was told before it");
     }
     reached(found);
-  }
-
-  /**
-   * Below level 3, a {@code refound} that loses the end of an import leaves it unfinished. Such a
-   * keyspace has no compact revision, and serves only its status.
-   */
-  boolean mayBeImportingAgain(long compactRevision) {
-    return compactRevision == 0
-        && isImported
-        && context.oracles().mayHaveLostWrites()
-        && context
-            .world()
-            .exempts(Exemption.UNFINISHED_IMPORT, context.oracles().mayHaveKeptImports());
   }
 
   /** A client has learned that this revision exists. */

@@ -77,7 +77,7 @@ final class DrillCluster {
       cluster = cluster.with(cluster.limits().but().keptLogBytes(256 << 10).build());
     }
     world = new World(DrillPlans.of(parent, prng.next(), cluster), factory);
-    await("the start", () -> world.newestMap().level() == world.plan().level());
+    await("the start", world::hasIdentity);
   }
 
   void pause(long nanos) {

@@ -1,7 +1,6 @@
 package io.apexkv.sim.feature.salvage;
 
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -26,10 +25,7 @@ public final class SalvageFeature implements Feature {
   private static final int SECTION = 660;
 
   public static final FeatureKind KIND =
-      new FeatureKind(
-              Needs.gate(FeatureGate.SALVAGE).and(Needs.clients(ExtraWorkload.SALVAGE)),
-              SalvageFeature::new,
-              NAME)
+      new FeatureKind(Needs.clients(ExtraWorkload.SALVAGE), SalvageFeature::new, NAME)
           .drawing(SwarmOption.SALVAGE, SalvageFeature::draw);
 
   private static final Mark GIVEN_UP =

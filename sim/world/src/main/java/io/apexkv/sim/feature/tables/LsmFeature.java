@@ -5,7 +5,6 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.Values;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -149,13 +148,8 @@ public final class LsmFeature implements Feature, WorldObserver {
     leaks.run();
   }
 
-  /** Below level 2 or on a full disk, a node can't flush, and must exceed its memory limit. */
+  /** On a full disk, a node can't flush, and must exceed its memory limit. */
   private boolean canAlwaysFlush() {
-    return context.plan().faults().stream()
-        .noneMatch(
-            fault ->
-                fault.kind() == FaultKind.DISK_FULL
-                    || (fault.kind() == FaultKind.UPGRADE
-                        && !FeatureGate.SSTABLES.isOpenAt(fault.magnitude())));
+    return !Needs.any(FaultKind.DISK_FULL).test(context.plan());
   }
 }

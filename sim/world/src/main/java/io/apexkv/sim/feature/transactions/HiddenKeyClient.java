@@ -10,7 +10,6 @@ import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
@@ -65,9 +64,7 @@ final class HiddenKeyClient extends SimClient {
   }
 
   private void act() {
-    if (!world.newestMap().allows(FeatureGate.LONG_TRANSACTIONS) && !isStopped()) {
-      start();
-    } else if (prng.chance(1, 2)) {
+    if (prng.chance(1, 2)) {
       runLong(generator.next().meaning());
     } else {
       int family = 2 * (int) prng.below(2); // keys without TTLs: expiry would remove no mark

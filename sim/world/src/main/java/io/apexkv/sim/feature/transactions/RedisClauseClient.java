@@ -10,7 +10,6 @@ import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ExpiryCondition;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
@@ -50,7 +49,7 @@ final class RedisClauseClient extends SimClient {
     int family = 1 + 2 * (int) prng.below(TransactionGenerator.FAMILIES / 2);
     byte[] key = TransactionGenerator.family(family).get((int) prng.below(2)).getBytes(UTF_8);
     List<Clause> clauses = new ArrayList<>();
-    if (world.newestMap().allows(FeatureGate.LENGTH_READS) && prng.chance(1, 3)) {
+    if (prng.chance(1, 3)) {
       clauses.add(new Clause(Clauses.THEN, ClauseKind.TTL, key, ClauseKind.LENGTH, NOTHING));
       if (prng.chance(1, 2)) {
         send(key, clauses);

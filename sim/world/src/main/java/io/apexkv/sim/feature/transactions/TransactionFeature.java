@@ -1,6 +1,5 @@
 package io.apexkv.sim.feature.transactions;
 
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -14,11 +13,10 @@ import io.apexkv.sim.plan.SwarmOption;
 import io.apexkv.sim.world.World;
 import java.util.function.Predicate;
 
-/** Tests transactions and TTLs; at level 2 also long transactions and Redis WATCH marks. */
+/** Tests transactions, TTLs, long transactions and Redis WATCH marks. */
 public final class TransactionFeature implements Feature {
 
-  private static final Predicate<Plan> HIDDEN_KEYS =
-      Needs.gate(FeatureGate.LONG_TRANSACTIONS).and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
+  private static final Predicate<Plan> HIDDEN_KEYS = Needs.clients(ExtraWorkload.HIDDEN_KEYS);
 
   public static final FeatureKind KIND =
       new FeatureKind(Needs.TRANSACTIONS, TransactionFeature::new, "serializable")

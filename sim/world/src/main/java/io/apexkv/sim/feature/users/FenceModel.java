@@ -1,7 +1,6 @@
 package io.apexkv.sim.feature.users;
 
 import io.apexkv.kernel.Timing;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -20,21 +19,18 @@ final class FenceModel {
 
   /** The plans in which each write needs a peer, and no node forgets a table. */
   static final Predicate<Plan> APPLIES =
-      Needs.gate(FeatureGate.USER_FENCING)
-          .and(plan -> !plan.cluster().isUnsafe())
-          .and(
-              Needs.any(
-                      FaultKind.UPGRADE,
-                      FaultKind.COPIES,
-                      FaultKind.LEAVE,
-                      FaultKind.OLD_DISK,
-                      FaultKind.DAMAGE,
-                      FaultKind.ALTER,
-                      FaultKind.DESTROY,
-                      FaultKind.WIPE,
-                      FaultKind.RESTORE,
-                      FaultKind.REFOUND)
-                  .negate());
+      Needs.any(
+              FaultKind.COPIES,
+              FaultKind.LEAVE,
+              FaultKind.OLD_DISK,
+              FaultKind.DAMAGE,
+              FaultKind.ALTER,
+              FaultKind.DESTROY,
+              FaultKind.WIPE,
+              FaultKind.RESTORE,
+              FaultKind.REFOUND)
+          .negate()
+          .and(plan -> !plan.cluster().isUnsafe());
 
   private record Confirmation(long effectiveNanos, int node, int version) {}
 

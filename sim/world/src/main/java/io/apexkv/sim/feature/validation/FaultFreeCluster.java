@@ -49,7 +49,7 @@ final class FaultFreeCluster {
     this.prng = prng;
     Cluster cluster = DrillPlans.cluster(NODES, 1, ELECTION_NANOS);
     world = new World(DrillPlans.of(parent, prng.next(), cluster, LINK, DISK), factory);
-    await("the start", () -> leader() != 0 && world.newestMap().level() == world.plan().level());
+    await("the start", () -> leader() != 0 && world.hasIdentity());
     sleep(2 * ELECTION_NANOS);
   }
 

@@ -1,6 +1,5 @@
 package io.apexkv.sim.feature.validation;
 
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -23,8 +22,7 @@ public final class FaultFreeFeature implements Feature {
 
   public static final FeatureKind KIND =
       new FeatureKind(
-          Needs.gate(FeatureGate.BOUNDED_EXPIRY)
-              .and(Needs.clients(ExtraWorkload.UNCOMMON_REQUESTS))
+          Needs.clients(ExtraWorkload.UNCOMMON_REQUESTS)
               .and(plan -> Planner.section(plan, SELECTION_SECTION).chance(1, 5)),
           FaultFreeFeature::new,
           NAME);

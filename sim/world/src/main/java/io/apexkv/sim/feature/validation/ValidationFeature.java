@@ -8,7 +8,6 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.RawFrames;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.event.Purpose;
@@ -78,14 +77,12 @@ public final class ValidationFeature implements Feature {
     List<Probe> probes = new ArrayList<>(fuzzer.probes());
     probes.addAll(DataProbes.of(context.plan().cluster()));
     ClusterMap map = Objects.requireNonNull(node.subject()).map();
-    if (map.allows(FeatureGate.USERS)) {
-      probes.addAll(AdminProbes.ofMap(map, node.id()));
-      client
-          .call(ClientCommand.GET_USERS, new byte[0])
-          .filter(answer -> ClientFrame.command(answer, 0) == ClientAnswer.USERS)
-          .map(answer -> UserCodec.decodeReport(answer, PAYLOAD, answer.capacity() - PAYLOAD))
-          .ifPresent(users -> probes.addAll(AdminProbes.ofUsers(users)));
-    }
+    probes.addAll(AdminProbes.ofMap(map, node.id()));
+    client
+        .call(ClientCommand.GET_USERS, new byte[0])
+        .filter(answer -> ClientFrame.command(answer, 0) == ClientAnswer.USERS)
+        .map(answer -> UserCodec.decodeReport(answer, PAYLOAD, answer.capacity() - PAYLOAD))
+        .ifPresent(users -> probes.addAll(AdminProbes.ofUsers(users)));
     for (Probe probe : probes) {
       if (!context.isOn(NAME) || !check(node, client, probe)) {
         break;

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SmallFollowerTest {
   private static final String START =
       """
-      level 3
       value 8KiB
       usual-value 8KiB
       segment 512KiB

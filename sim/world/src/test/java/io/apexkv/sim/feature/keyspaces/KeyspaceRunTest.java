@@ -26,10 +26,7 @@ class KeyspaceRunTest {
   @Test
   void soDoesOneThatMoves() {
     PathSearch.reaching(
-        "options=keyspaces+membership+level-2" + SMALL,
-        "copies moved",
-        "epoch refused",
-        "read repair");
+        "options=keyspaces+membership" + SMALL, "copies moved", "epoch refused", "read repair");
   }
 
   /** It was taken for dead, left group 0, and came back before it was gone. */

@@ -19,8 +19,7 @@ class RevisionRunTest {
   @Test
   void historyChangesOnlyClientsAndTheMinimumMemory() {
     for (long seed = 1; seed <= 20; seed++) {
-      SwarmConfig recipe =
-          SwarmConfig.drawn(seed).with(SwarmOption.LEVEL_2).without(SwarmOption.TINY_KNOBS);
+      SwarmConfig recipe = SwarmConfig.drawn(seed).without(SwarmOption.TINY_KNOBS);
       Plan with = Features.plan(recipe.with(SwarmOption.HISTORY));
       Plan without = Features.plan(recipe.without(SwarmOption.HISTORY));
       assertTrue(MvccFeature.KIND.isIn(with) && !MvccFeature.KIND.isIn(without));
@@ -40,7 +39,7 @@ class RevisionRunTest {
   void aRunWithColdHistoryPassesAndRepeatsItself() {
     RunResult result =
         PathSearch.reaching(
-            "options=level-2+level-3+history+tables,groups=1,fault-ms=3000,rate=100",
+            "options=history+tables,groups=1,fault-ms=3000,rate=100",
             "spilled",
             MvccFeature.READ_AT_COMPACT_REVISION.label());
     assertEquals(result, new Run(result.plan(), KernelSubject.FACTORY, Set.of()).run());
