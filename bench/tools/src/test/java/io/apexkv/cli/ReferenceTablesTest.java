@@ -14,7 +14,6 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.wire.Clauses;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.server.node.TraceLog;
@@ -117,20 +116,6 @@ class ReferenceTablesTest {
     ILoggingEvent line = lines.list.getFirst();
     assertTrue(line.getMessage().startsWith(event.name()), line.getMessage());
     return line.getLevel().toString();
-  }
-
-  @Test
-  void theFeatureGates() throws IOException {
-    List<String> rows = new ArrayList<>();
-    for (FeatureGate gate : FeatureGate.values()) {
-      String source = gate.source().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-      rows.add(row(Integer.toString(gate.level()), "`" + gate + "`", gate.description(), source));
-    }
-    assertTable(
-        "../guides/upgrading.md",
-        "feature gates",
-        List.of("level", "gate", "what it adds", "decided by"),
-        rows);
   }
 
   @Test

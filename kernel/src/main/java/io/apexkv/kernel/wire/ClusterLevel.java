@@ -6,14 +6,20 @@ package io.apexkv.kernel.wire;
  */
 public final class ClusterLevel {
 
-  /** The level of disk format 5. */
+  /** The level of disk format 5. Only stored data has it. */
   public static final int TWO = 2;
 
-  /** The level of disk format 6. */
+  /** The level of disk format 6. Only stored data has it. */
   public static final int THREE = 3;
 
   /** The level of disk format 7. */
   public static final int FOUR = 4;
+
+  /**
+   * The lowest level at which this program runs, that of the previous release. A boot lifts an
+   * older directory to it, and a node exchanges no data with a peer below it.
+   */
+  public static final int OLDEST = FOUR;
 
   private ClusterLevel() {}
 }

@@ -26,8 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Sends administrative requests to one node, each call on a new connection. Nodes before version
- * 0.2.0 reject checkpoints, and report neither certificates nor traffic.
+ * Sends administrative requests to one node, each call on a new connection.
  *
  * @param timeout for the connection, and for each answer
  */
@@ -107,12 +106,12 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
     throw new IOException("not done after " + Amounts.span(CHECKPOINT_TIMEOUT));
   }
 
-  /** Tells the node that it need not create checkpoints for the coming {@code refound}. */
+  /** Tells a node of version 0.3.0 not to create checkpoints of its own for a {@code refound}. */
   public void allowRefound() {
     try {
       subcommand("ALLOW-REFOUND");
     } catch (IOException unavailable) {
-      // An older node creates no checkpoints. Any other node creates one too many.
+      // Later versions reject the subcommand, and create none.
     }
   }
 

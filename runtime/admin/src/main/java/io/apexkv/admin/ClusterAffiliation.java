@@ -83,7 +83,7 @@ public final class ClusterAffiliation {
     return own == 0 || own != other.lineage();
   }
 
-  /** Fetches an unknown lineage again, because a cluster gets its lineage when the level rises. */
+  /** Fetches an unknown lineage again, because a cluster gets its lineage with its first map. */
   private long lineage() {
     if (lineage == 0) {
       lineage = lineageAt.applyAsLong(address);

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -194,6 +195,15 @@ public final class ClusterDiscovery {
         .flatMap(node -> Stream.ofNullable(node.map))
         .mapToInt(report -> report.map().level())
         .max();
+  }
+
+  /** The nodes whose version is too old, or held too low, to be peers of this version. */
+  public List<Integer> outdated() {
+    return nodes().stream()
+        .filter(node -> node.map != null && node.map.programLevel() < ClusterLevel.OLDEST)
+        .map(Probed::id)
+        .sorted()
+        .toList();
   }
 
   /** The newest map; null if the cluster was never changed, or no node has reported a map. */

@@ -71,7 +71,7 @@ public final class NodeConnection implements AutoCloseable {
   /** Sends a command without waiting, so that several nodes can be asked at once. */
   public void send(int command, ByteBuffer payload) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
-    // Without a flag, a node with --old-clients would give version 1 of its description.
+    // Without a flag, a 0.3.0 node with --old-clients would give version 1 of its description.
     int flags = command == ClientCommand.DESCRIBE ? ClientFrame.FLAG_REDIRECT : 0;
     ClientFrame.header(request, 0, command, flags, 0, payload.remaining(), ++sequence);
     request.position(ClientFrame.HEADER_BYTES).put(payload.duplicate());
@@ -94,9 +94,7 @@ public final class NodeConnection implements AutoCloseable {
               : "the program that listens there is not an ApexKV node");
     }
     int code = ClientFrame.command(header, 0);
-    AnswerFrame answer = new AnswerFrame(code, read(bytes - ClientFrame.HEADER_BYTES));
-    // An older node answers a member's login.
-    return code == ClientAnswer.PONG && ClientFrame.sequence(header, 0) == 0 ? receive() : answer;
+    return new AnswerFrame(code, read(bytes - ClientFrame.HEADER_BYTES));
   }
 
   /** Asks what the node knows of itself and its cluster. */
@@ -104,7 +102,7 @@ public final class NodeConnection implements AutoCloseable {
     return decode(ask(ClientCommand.DESCRIBE), ClientAnswer.DESCRIPTION, DescriptionCodec::decode);
   }
 
-  /** Asks for the node's election timeout, rounded up to 100 ms; zero before version 0.3.0. */
+  /** Asks for the node's election timeout, rounded up to 100 ms. */
   public Duration electionTimeout() throws IOException {
     AnswerFrame answer = ask(ClientCommand.DESCRIBE);
     var _ = decode(answer, ClientAnswer.DESCRIPTION, DescriptionCodec::decode);
@@ -116,7 +114,7 @@ public final class NodeConnection implements AutoCloseable {
     return decode(ask(ClientCommand.GET_MAP), ClientAnswer.MAP, MapCodec::decodeReport);
   }
 
-  /** Asks what the node would say of itself in a handshake. A release does not know this. */
+  /** Asks what the node would say of itself in a handshake. */
   public HandshakeClaim claim() throws IOException {
     return decode(ask(ClientCommand.GET_CLAIM), ClientAnswer.CLAIM, HandshakeClaim::decode);
   }
@@ -127,7 +125,7 @@ public final class NodeConnection implements AutoCloseable {
         ask(ClientCommand.GET_KEYSPACES), ClientAnswer.KEYSPACES, KeyspaceCodec::decodeReport);
   }
 
-  /** Asks for the newest users that the node has. A release does not know this. */
+  /** Asks for the newest users that the node has. */
   public UserReport users() throws IOException {
     return decode(ask(ClientCommand.GET_USERS), ClientAnswer.USERS, UserCodec::decodeReport);
   }
@@ -140,7 +138,7 @@ public final class NodeConnection implements AutoCloseable {
         : null;
   }
 
-  /** Asks about the node's damage, repairs and scrubs. A release does not know this. */
+  /** Asks about the node's damage, repairs and scrubs. */
   public RepairReport repairs() throws IOException {
     return repairsIn(ask(ClientCommand.GET_REPAIRS));
   }

@@ -4,7 +4,6 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.util.List;
 
@@ -28,19 +27,12 @@ public final class WithheldServers {
   }
 
   /**
-   * Fetches the described node's map. A release without maps withholds no server.
+   * Fetches the described node's map.
    *
    * @throws IOException if the node fails to report its map, so that the servers are unknown
    */
   public static List<Member> of(ClusterDescription description, NodeConnection node)
       throws IOException {
-    try {
-      return of(description, node.map().map());
-    } catch (IOException failed) {
-      if (ErrorWord.of(String.valueOf(failed.getMessage())) == ErrorWord.UNSUPPORTED) {
-        return List.of();
-      }
-      throw failed;
-    }
+    return of(description, node.map().map());
   }
 }

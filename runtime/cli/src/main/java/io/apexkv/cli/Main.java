@@ -4,6 +4,7 @@ import io.apexkv.cli.asetcd.AsEtcdCommand;
 import io.apexkv.cli.backup.BackupCommand;
 import io.apexkv.cli.backup.MigrateCommand;
 import io.apexkv.cli.backup.RestoreCommand;
+import io.apexkv.cli.config.RemovedOptions;
 import io.apexkv.cli.etcd.EtcdCommand;
 import io.apexkv.cli.exchange.ExportCommand;
 import io.apexkv.cli.exchange.ImportCommand;
@@ -347,6 +348,11 @@ public final class Main {
     if (wrong instanceof UnmatchedArgumentException unmatched) {
       String given = unmatched.getUnmatched().getFirst();
       hint = AddressArguments.hint(wrong.getCommandLine().getCommandSpec(), given);
+      hint =
+          RemovedOptions.advice(given)
+              .filter(_ -> unmatched.isUnknownOption())
+              .map(step -> " " + step)
+              .orElse(hint);
       boolean commandExpected = !wrong.getCommandLine().getSubcommands().isEmpty();
       if (hint.isEmpty() && commandExpected && !unmatched.isUnknownOption()) {
         problem = "unknown command '" + given + "'";

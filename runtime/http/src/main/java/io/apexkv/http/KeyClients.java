@@ -11,7 +11,6 @@ import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.ErrorWord;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,8 +94,7 @@ final class KeyClients implements AutoCloseable {
     if (!hasUsers()) {
       call.rights().requireAgain();
     } else if (read(call, key, ReadFrom.LEADER, ClientRequest::getLength)
-            instanceof Outcome.Failed failed
-        && ErrorWord.of(failed.message()) != ErrorWord.UNSUPPORTED) { // else too old to fence
+        instanceof Outcome.Failed failed) {
       throw HttpRefusal.of(failed);
     }
   }

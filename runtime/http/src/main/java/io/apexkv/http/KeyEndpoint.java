@@ -10,7 +10,6 @@ import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.wire.ClauseKind;
-import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -308,12 +307,7 @@ final class KeyEndpoint {
   private Metadata metadata(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
     try (Quota.Claim read = reads.claim(call.connection())) {
       read.take();
-      Outcome outcome = clients.read(call, key, from, ClientRequest::getLength);
-      if (outcome instanceof Outcome.Failed(String message)
-          && ErrorWord.of(message) == ErrorWord.UNSUPPORTED) {
-        outcome = clients.read(call, key, from, ClientRequest::getItem); // an older leader
-      }
-      return switch (outcome) {
+      return switch (clients.read(call, key, from, ClientRequest::getLength)) {
         case TransactionResult result ->
             new Metadata(result.get(0).version(), result.get(0).number());
         case Outcome.Item item -> new Metadata(item.version(), item.value().length);

@@ -13,7 +13,7 @@ import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Fetches the nodes' corruption and scrub reports. Older releases have none. */
+/** Fetches the nodes' corruption and scrub reports. */
 final class NodeRepairs {
 
   private NodeRepairs() {}

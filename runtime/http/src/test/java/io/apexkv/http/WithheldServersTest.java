@@ -10,7 +10,6 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.WithheldServers;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,13 +46,6 @@ class WithheldServersTest {
     try (NodeWithHttp node = NodeWithHttp.start(directory, 1)) {
       String address = node.served().localAddress();
       MapClient cluster = new MapClient(List.of(address), TIMEOUT);
-      while (!node.served()
-          .admin(address)
-          .tryCall(NodeConnection::map)
-          .filter(report -> report.map().allows(FeatureGate.ADDRESS_CHANGES))
-          .isPresent()) {
-        Thread.sleep(10);
-      }
       cluster.change(new MapChange.Move(1, address.replace("127.0.0.1", "localhost")));
       cluster.change(new MapChange.Join(RunningNode.members(1).getFirst().address(), "", 150, 2));
       assertEquals(1, cluster.describe().members().size());

@@ -165,13 +165,13 @@ public final class ChaosCommand extends ApexCommand {
   private boolean json;
 
   @Option(
-      names = {"--client-bug", "--sin"},
+      names = "--client-bug",
       paramLabel = "BUG",
       converter = ClientBugName.class,
       description =
           "Injects a bug into half of the clients, so the run must fail. With"
               + " retry-under-new-session they retry a write of unknown outcome in another"
-              + " session, so it may be applied twice. --sin is a deprecated name.")
+              + " session, so it may be applied twice. ")
   private @Nullable ClientBug bug;
 
   @Override

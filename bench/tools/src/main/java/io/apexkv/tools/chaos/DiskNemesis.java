@@ -6,7 +6,6 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.DirectoryCheck;
@@ -65,10 +64,6 @@ final class DiskNemesis implements Nemesis {
     pool = run.connect(cluster.addresses());
     healing = new RepairWaiter(cluster, ManagedCluster.HEALTH_TIMEOUT);
     random = RandomGeneratorFactory.of("L64X128MixRandom").create(run.plan.seed());
-    for (String address : cluster.addresses()) {
-      new MapClient(List.of(address), ManagedCluster.HEALTH_TIMEOUT)
-          .await("reach level 2, which repairs need", map -> map.allows(FeatureGate.SELF_REPAIR));
-    }
     cold =
         new ColdKeys(
             new MapClient(cluster.addresses(), ChaosRun.LONG_TIMEOUT), pool.withDefaults());

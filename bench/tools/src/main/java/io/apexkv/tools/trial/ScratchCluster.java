@@ -1,6 +1,5 @@
 package io.apexkv.tools.trial;
 
-import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.process.ClusterFiles;
@@ -35,7 +34,7 @@ public final class ScratchCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a cluster and waits until it is healthy, and at the level that its nodes offer.
+   * Starts a cluster and waits until it is healthy.
    *
    * @param parent where its directory is made
    * @param nodes 1 to 9
@@ -66,9 +65,6 @@ public final class ScratchCluster implements AutoCloseable {
         throw cluster.failedStart();
       }
     }
-    // The highest level needs all founders, and a benchmark may kill one at once.
-    new MapClient(cluster.addresses(), START_LIMIT)
-        .await("raise the cluster's level", map -> map.level() >= cluster.offeredLevel());
     return scratch;
   }
 

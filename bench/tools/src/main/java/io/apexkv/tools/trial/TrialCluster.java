@@ -112,10 +112,6 @@ public final class TrialCluster implements AutoCloseable {
     cluster = cluster.withNodeOptions(options);
   }
 
-  int offeredLevel() {
-    return cluster.offeredLevel();
-  }
-
   /** How many nodes it has. */
   public int nodes() {
     return cluster.nodes();

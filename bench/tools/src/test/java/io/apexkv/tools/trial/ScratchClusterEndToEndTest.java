@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.process.Wipe;
-import io.apexkv.kernel.Compatibility;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,21 +34,6 @@ class ScratchClusterEndToEndTest {
   private static final int FILES = 2000;
 
   @TempDir private Path directory;
-
-  @Test
-  void itsLevelHasRisenBeforeANodeCanBeKilled() throws IOException {
-    try (ScratchCluster scratch = ScratchCluster.start(directory, 3, Map.of("memory", "128m"))) {
-      scratch.cluster().kill(3);
-      assertEquals(Compatibility.PROGRAM_LEVEL, scratch.cluster().view().level());
-    }
-  }
-
-  @Test
-  void aClusterThatHoldsItsLevelStartsToo() throws IOException {
-    try (ScratchCluster scratch = ScratchCluster.start(directory, 1, Map.of("hold-level", "1"))) {
-      assertEquals(1, scratch.cluster().view().level());
-    }
-  }
 
   @Test
   void whoeverEndsItSecondWaitsUntilNothingIsLeft() throws Exception {

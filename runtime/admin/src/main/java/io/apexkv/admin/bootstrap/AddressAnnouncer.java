@@ -20,7 +20,6 @@ import io.apexkv.kernel.store.superblock.DirectoryLineage;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.node.MetadataFiles;
@@ -247,7 +246,7 @@ public final class AddressAnnouncer {
       boolean awaitsMap = PeerLocator.awaitsMap(self);
       HandshakeClaim claim = awaitsMap ? storedClaim(self) : node.claim();
       ClusterMap map =
-          awaitsMap ? mapOfPeers(self, claim, peers()) : levelTwoMap(self, claim, node.map());
+          awaitsMap ? mapOfPeers(self, claim, peers()) : currentMap(self, claim, node.map());
       ServerRow row = map.server(settings.node());
       if (row == null) {
         return false;
@@ -276,11 +275,12 @@ public final class AddressAnnouncer {
   }
 
   /**
-   * The cluster map, or an unknown map below level 2. A node that missed the level upgrade can't
-   * learn of it from peers that dial its old address, so this method queries those peers.
+   * The cluster map, or an unknown map until the cluster has an identity. A node that missed the
+   * first map can't get it from peers that dial its old address, so this method queries those
+   * peers.
    */
-  private ClusterMap levelTwoMap(ClusterDescription self, HandshakeClaim claim, MapReport report) {
-    if (report.map().allows(FeatureGate.ADDRESS_CHANGES)) {
+  private ClusterMap currentMap(ClusterDescription self, HandshakeClaim claim, MapReport report) {
+    if (report.map().incarnation() != 0) {
       boolean isCurrent = self.incarnation() != ClusterDescription.NOT_KNOWN_YET;
       return isCurrent ? report.map() : ClusterMap.UNKNOWN;
     }

@@ -13,7 +13,6 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
@@ -77,16 +76,13 @@ public final class Joining {
               .filter(server -> server.id() <= row.id()) // later ones dial this one
               .map(server -> new Member(server.id(), addressOf(dialer, server, told)))
               .toList());
-      if (map.allows(FeatureGate.DISK_FORMAT_5)) {
-        files.copyServers();
-      }
       return first;
     } catch (StartRefused refused) {
       throw new UserMistake(refused.problem(), refused.remedy());
     }
   }
 
-  /** A node may have been given a newer address than the map has, as below level 2. */
+  /** A node may have been given a newer address than the map has. */
   private static String addressOf(NodeDialer dialer, ServerRow server, ClusterDescription told) {
     String given = told.addressOf(server.id());
     return given == null || given.equals(server.address()) || answers(dialer, server, told)

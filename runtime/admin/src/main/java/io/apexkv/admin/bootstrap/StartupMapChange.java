@@ -62,7 +62,7 @@ public final class StartupMapChange {
         });
   }
 
-  /** Enables cross-partition transactions, once the cluster's level allows it. */
+  /** Enables cross-partition transactions. */
   public static StartupMapChange ofTransactions(NodeSettings settings) {
     return new StartupMapChange(
         settings,
@@ -128,6 +128,6 @@ public final class StartupMapChange {
         }
       }
     }
-    throw new IOException("the cluster map has no leader; start and upgrade the other servers");
+    throw new IOException("the cluster map has no leader; start the other servers");
   }
 }

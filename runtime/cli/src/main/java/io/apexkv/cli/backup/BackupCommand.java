@@ -15,7 +15,6 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
@@ -99,7 +98,7 @@ public final class BackupCommand extends ClusterCommand {
     Saved saved = save(nodes, screen);
     KeyspaceBackup keyspaces = saved.keyspaces;
     long pauseMillis = saved.groups.pauseMillis();
-    List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(nodes) : keyspaces.skipped();
+    List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(nodes) : List.of();
     try (BackupFile backup = BackupFile.open(file)) {
       String took = Amounts.took(System.nanoTime() - beganNanos);
       Facts facts =
@@ -129,10 +128,8 @@ public final class BackupCommand extends ClusterCommand {
       throw new UserMistake(ExitCodes.FAILED, refused.problem(), "Check its disk, and try again.");
     }
     if (!saved.groups.isPointInTime()) {
-      String cause = maxPauseMillis == 0 ? "--max-pause is 0" : "the cluster is below level 3";
-      if (saved.groups.foundNoCut()) {
-        cause = "no cut was found; see --max-pause";
-      }
+      String cause =
+          saved.groups.foundNoCut() ? "no cut was found; see --max-pause" : "--max-pause is 0";
       screen.err().println("the groups show no single moment, because " + cause);
     }
     if (withoutKeyspaces && !leftOut.isEmpty()) {
@@ -163,13 +160,12 @@ public final class BackupCommand extends ClusterCommand {
             "--max-pause 0 would tear this cluster's cross-partition transactions.",
             "Leave the option out, or give 1 to " + WritePause.MAX_MILLIS + ".");
       }
-      int pauseMillis = !known.allows(FeatureGate.CONSISTENT_BACKUPS) ? 0 : maxPauseMillis;
       boolean needsCut =
           known.policy().crossPartitionTransactions()
               || spec.commandLine().getParseResult().hasMatchedOption("--max-pause");
       BackupRun.Consistency groups =
           new BackupRun(sources, writer, progress)
-              .run(began, keyspaces.keyspaces().size(), users.capacity(), pauseMillis, needsCut);
+              .run(began, keyspaces.keyspaces().size(), users.capacity(), maxPauseMillis, needsCut);
       keyspaces.run(writer, began);
       if (users.hasRemaining()) {
         writer.addUsers(users);

@@ -12,7 +12,6 @@ import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.server.backup.BackupHeader;
@@ -163,7 +162,8 @@ final class BackupRun {
 
   private OfferedSnapshot awaitSnapshot(int group, long index) throws SourceFailed {
     for (Deadline deadline = sources.deadline(); !deadline.hasPassed(); ) {
-      ByteBuffer offer = askToSave(group, index);
+      ByteBuffer offer =
+          sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index, clientKind);
       if (offer != null) {
         SnapshotHeader header =
             offer.limit() < SnapshotOffer.SNAPSHOT_BYTES
@@ -178,19 +178,6 @@ final class BackupRun {
       LockSupport.parkNanos(POLL_PAUSE.toNanos());
     }
     throw new SourceFailed("it did not save the group in time; raise --timeout");
-  }
-
-  /** The third field says that this command reads tables. The nodes of a release refuse it. */
-  private @Nullable ByteBuffer askToSave(int group, long index) throws SourceFailed {
-    try {
-      return sources.ask(
-          ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index, clientKind);
-    } catch (SourceFailed failed) {
-      if (!ErrorWord.MALFORMED.matches(failed.getMessage())) {
-        throw failed;
-      }
-      return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index);
-    }
   }
 
   /** Returns what the backup has of the group; null if the node has the snapshot no more. */

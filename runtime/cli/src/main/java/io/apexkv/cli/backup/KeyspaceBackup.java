@@ -13,7 +13,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.backup.KeyspaceWriter;
 import io.apexkv.server.backup.SavedKeyspace.MissingWrites;
@@ -38,7 +37,7 @@ final class KeyspaceBackup {
   private final ProgressLine progress;
   private final List<String> problems = new ArrayList<>();
 
-  /** Saves the keyspaces of a map, if the cluster's level allows scans. */
+  /** Saves the keyspaces of a map. */
   KeyspaceBackup(
       Reachable nodes,
       BackupSources sources,
@@ -50,25 +49,11 @@ final class KeyspaceBackup {
     this.map = map;
     this.timeout = timeout;
     this.progress = progress;
-    if (!skipped().isEmpty()) {
-      problems.add(
-          "Quorum keyspaces are not in the file: "
-              + String.join(", ", skipped())
-              + ". They can be saved when all servers run this version of ApexKV, and none holds"
-              + " the level back.");
-    }
   }
 
   /** The keyspaces that the backup will contain. */
   List<Keyspace> keyspaces() {
-    return map.allows(FeatureGate.QUORUM_SCANS) ? map.keyspaces().rows() : List.of();
-  }
-
-  /** The names of the keyspaces that can't be backed up. */
-  List<String> skipped() {
-    return keyspaces().isEmpty()
-        ? map.keyspaces().rows().stream().map(Keyspace::name).toList()
-        : List.of();
+    return map.keyspaces().rows();
   }
 
   /** A warning for each part that the backup may lack. */

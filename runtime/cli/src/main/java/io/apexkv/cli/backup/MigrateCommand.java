@@ -10,7 +10,6 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.Style;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.StartRefused;
@@ -42,10 +41,6 @@ import picocli.CommandLine.Parameters;
       "  ./apex restore old.backup --cluster 5eed2 --id 1 new-data1"
     })
 public final class MigrateCommand extends ApexCommand {
-
-  /** The warning for operators who start nodes from the backup manually. */
-  static final String OLD_CLIENTS =
-      "Start every node with --old-clients, or the clients of the old release can't use it.";
 
   @Parameters(
       index = "0",
@@ -106,8 +101,7 @@ public final class MigrateCommand extends ApexCommand {
             "migrated %s from %s to %s"
                 .formatted(
                     BackupFacts.summary(backup), Amounts.numbered("node", report.nodes()), file),
-            "For each node, make a new data directory: " + restore + " --cluster ID --id N DATA",
-            screen.paint(Style.WARNING, OLD_CLIENTS)));
+            "For each node, make a new data directory: " + restore + " --cluster ID --id N DATA"));
   }
 
   private Facts facts(BackupFile backup, Migration.Report report) throws IOException {
@@ -118,7 +112,6 @@ public final class MigrateCommand extends ApexCommand {
     return BackupFacts.of(backup)
         .add("file", file)
         .add("nodes", report.nodes())
-        .add("damaged", damaged)
-        .add("nodeOptions", List.of("--old-clients"));
+        .add("damaged", damaged);
   }
 }

@@ -13,7 +13,6 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.ValueText;
@@ -27,7 +26,6 @@ import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.PartitionSplit;
 import io.apexkv.server.backup.Restore;
 import io.apexkv.server.backup.SavedKeyspace;
-import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -128,17 +126,12 @@ public final class RestoreCommand extends ApexCommand {
     }
     Screen screen = Screen.of(spec);
     List<String> report;
-    boolean needsOldClients;
     try (BackupFile backup = BackupFile.open(file);
         ProgressLine progress = new ProgressLine(screen)) {
       boolean isLocal = data == null && cluster == null && node == null;
       report = isLocal ? restoreCluster(backup, progress) : restoreNode(backup, progress);
-      needsOldClients = !isLocal && Migration.wrote(backup);
     }
     report.forEach(screen::say);
-    if (needsOldClients) {
-      Paragraph.forErrors(MigrateCommand.OLD_CLIENTS).forEach(screen.err()::println);
-    }
     return ExitCodes.OK;
   }
 
@@ -146,9 +139,6 @@ public final class RestoreCommand extends ApexCommand {
       throws IOException, StartRefused {
     ClusterFiles files = dir.files();
     LocalCluster local = NewCluster.plan(nodes, ports, groups(backup));
-    if (Migration.wrote(backup)) {
-      local = local.withOldClients();
-    }
     if (backup
         .users()
         .filter(users -> !users.permissionsOf(Principal.UNKNOWN).isUnlimited())

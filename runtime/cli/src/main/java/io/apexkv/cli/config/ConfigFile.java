@@ -167,7 +167,8 @@ final class ConfigFile {
       throw invalid(
           key,
           "'" + name + "' is not an option here",
-          "Did you mean '" + NearestName.to(name, names) + "'?");
+          RemovedOptions.advice(name)
+              .orElse("Did you mean '" + NearestName.to(name, names) + "'?"));
     }
     String text =
         pair.getValueNode() instanceof SequenceNode list

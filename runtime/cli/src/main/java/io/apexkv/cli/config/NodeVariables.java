@@ -55,7 +55,8 @@ public final class NodeVariables {
       if (name == null) {
         throw new UserMistake(
             "the variable " + variable + " is not an option of a node.",
-            "Did you mean " + NearestName.to(variable, known.keySet()) + "?");
+            RemovedOptions.advice(variable.substring(PREFIX.length()))
+                .orElse("Did you mean " + NearestName.to(variable, known.keySet()) + "?"));
       }
       values.put(name, new SourcedValue(text, variable));
     }

@@ -2,7 +2,6 @@ package io.apexkv.cli.exchange;
 
 import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnector;
-import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.backup.HintedHandoffBarrier;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
@@ -70,7 +69,7 @@ final class ClusterConnection implements AutoCloseable {
   }
 
   HistoryCatalog histories() {
-    return HistoryCatalog.ask(client, NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE));
+    return HistoryCatalog.ask(client);
   }
 
   /** See {@link HintedHandoffBarrier#await}. */

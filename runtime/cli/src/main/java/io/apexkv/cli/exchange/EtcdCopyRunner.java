@@ -109,7 +109,7 @@ final class EtcdCopyRunner {
     }
   }
 
-  /** Whether a keyspace has authentication. Version 0.2.0 does not report that. */
+  /** Whether a keyspace has authentication. */
   private static boolean hasAuth(ClusterConnection access, int keyspace) {
     return Pattern.compile("apexkv_etcd_auth_keyspaces:[\\d,]*\\b" + keyspace + "\\b")
         .matcher(infoOf(access))

@@ -19,7 +19,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.StoppedFiles;
 import java.io.IOException;
@@ -235,13 +234,6 @@ public final class ExportCommand extends ApexCommand {
   private void prepare(
       Keyspace keyspace, ClusterMap map, ClusterConnection access, ProgressLine line)
       throws IOException {
-    if (!map.allows(FeatureGate.QUORUM_SCANS)) {
-      throw new UserMistake(
-          ExitCodes.FAILED,
-          "the keyspace %s can't be exported while the cluster is at level %d."
-              .formatted(keyspace.name(), map.level()),
-          "Upgrade all servers, without --hold-level. Or give --keyspace default.");
-    }
     String doubt = access.awaitSloppyWrites(map, keyspace, line);
     if (doubt != null) {
       warnings.add("Sloppy writes to " + keyspace.name() + " may be missing: " + doubt + ".");

@@ -8,7 +8,6 @@ import io.apexkv.cli.users.UserClient;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.Secrets;
 import java.io.IOException;
 import java.util.List;
@@ -20,10 +19,10 @@ final class AdminBootstrap {
 
   private AdminBootstrap() {}
 
-  /** Does nothing if the cluster has users, or if its level is held too low for users. */
+  /** Does nothing if the cluster has users. */
   static void addIfMissing(ClusterFiles files, LocalCluster cluster, List<String> answering)
       throws IOException {
-    if (!cluster.isSecure() || cluster.holdsLevelBelow(FeatureGate.USERS)) {
+    if (!cluster.isSecure()) {
       return;
     }
     UserClient users = new UserClient(answering);

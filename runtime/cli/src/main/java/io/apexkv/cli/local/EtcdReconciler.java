@@ -7,7 +7,6 @@ import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,15 +21,10 @@ record EtcdReconciler(LocalEtcd endpoint, Optional<EtcdPorts> desired) {
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Checks the cluster level and the ports before anything starts or stops. */
+  /** Checks the ports before anything starts or stops. */
   void validate(LocalCluster cluster) throws IOException {
     if (desired.isEmpty()) {
       return;
-    }
-    if (cluster.holdsLevelBelow(FeatureGate.HISTORY_KEYSPACES)) {
-      throw new UserMistake(
-          "the etcd endpoint needs level 2, but --hold-level is lower.",
-          "Give --hold-level 2, or --no-etcd.");
     }
     List<Integer> own =
         endpoint.process() == null

@@ -86,6 +86,7 @@ public final class RestartCommand extends ApexCommand {
         return ExitCodes.OK;
       }
       ClusterView view = ClusterView.of(files, cluster, LOOK_PATIENCE);
+      view.requireNoOutdatedNode();
       cluster = cluster.retain(view::expects);
       NewCluster.requireData(files, cluster, dir);
       Rehearsal.requireStart(files, cluster);

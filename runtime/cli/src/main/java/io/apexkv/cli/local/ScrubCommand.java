@@ -12,7 +12,6 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.RepairReport;
-import io.apexkv.kernel.wire.ErrorWord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,9 +103,7 @@ public final class ScrubCommand extends ClusterCommand {
     try {
       scrubs.put(node.node(), NodeScrub.begin(node.address()));
     } catch (IOException refused) {
-      String reason = String.valueOf(refused.getMessage());
-      boolean isOld = ErrorWord.UNSUPPORTED.matches(reason);
-      failures.put(node.node(), isOld ? "its release has no scrub; upgrade it" : reason);
+      failures.put(node.node(), String.valueOf(refused.getMessage()));
     }
   }
 

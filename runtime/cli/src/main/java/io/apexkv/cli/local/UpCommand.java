@@ -2,7 +2,6 @@ package io.apexkv.cli.local;
 
 import io.apexkv.cli.config.DowntimeOption;
 import io.apexkv.cli.config.NodeOptions;
-import io.apexkv.cli.config.PartitionsOption;
 import io.apexkv.cli.config.RecordOptions;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.ClusterLock;
@@ -31,6 +30,7 @@ import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,7 +108,6 @@ public final class UpCommand extends ApexCommand {
       description = "How long to wait until the cluster is healthy. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
-  @Mixin private PartitionsOption partitions;
   @Mixin private TransactionsOption transactions;
   @Mixin private AddOptions add;
 
@@ -125,7 +124,6 @@ public final class UpCommand extends ApexCommand {
   @Override
   public Integer call() throws IOException {
     long began = System.nanoTime();
-    partitions.warn(spec);
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
     Screen screen = Screen.of(spec);
     ClusterPlan plan = new ClusterPlan(nodes, ports, groups, NodeOptions.given(spec));
@@ -146,6 +144,11 @@ public final class UpCommand extends ApexCommand {
       EtcdReconciler etcd = etcdStart(files);
       etcd.validate(cluster);
       save(files, before, cluster, screen);
+      if (before != null && before.offeredLevel() < ClusterLevel.OLDEST) {
+        screen.paragraph(
+            "The saved --hold-level %d is too low for this version. The cluster rises to level %d, and can't be rolled back to a version before 0.3.0."
+                .formatted(before.offeredLevel(), cluster.offeredLevel()));
+      }
       boolean hasNewSettings = before != null && !before.equals(cluster);
       if (hasNewSettings && !isRunning(files, cluster)) {
         etcd.stop(); // the nodes' ports or TLS may have changed
@@ -196,9 +199,12 @@ public final class UpCommand extends ApexCommand {
   private static LocalCluster readAndAsk(ClusterFiles files) throws IOException {
     LocalCluster saved = LocalCluster.read(files);
     // If only the ports are taken, this may be a copy of a running cluster, which the view refuses.
-    return isRunning(files, saved) || !saved.ids().stream().map(saved::port).allMatch(Ports::isFree)
-        ? saved.retain(ClusterView.of(files, saved)::expects)
-        : saved;
+    if (!isRunning(files, saved) && saved.ids().stream().map(saved::port).allMatch(Ports::isFree)) {
+      return saved;
+    }
+    ClusterView view = ClusterView.of(files, saved);
+    view.requireNoOutdatedNode();
+    return saved.retain(view::expects);
   }
 
   /** Waits until all nodes take part that have their data, and the level has risen. */
@@ -252,7 +258,6 @@ public final class UpCommand extends ApexCommand {
   private void requirePossible(ClusterFiles files, ClusterPlan plan, LocalCluster cluster)
       throws IOException {
     Rehearsal.requireStart(files, cluster);
-    transactions.requirePossible(cluster);
     new LocalHttp(cluster).requirePossible();
     if (plan.nodeOptions().containsKey("memory")) {
       Rehearsal.requireMemory(cluster);

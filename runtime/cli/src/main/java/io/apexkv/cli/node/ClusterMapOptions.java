@@ -25,9 +25,8 @@ final class ClusterMapOptions {
       fallbackValue = "true",
       paramLabel = "BOOL",
       description =
-          "Lets transactions span partitions in the whole cluster, shortly after all servers run"
-              + " this version. This is permanent, and the 'apex backup' of older versions is"
-              + " refused afterwards. Default: false, which changes nothing.")
+          "Lets transactions span partitions in the whole cluster. This is permanent. Default:"
+              + " false, which changes nothing.")
   private boolean enablesTransactions;
 
   /** Empty if none was given. */

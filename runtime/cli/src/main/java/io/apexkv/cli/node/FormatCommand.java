@@ -2,7 +2,6 @@ package io.apexkv.cli.node;
 
 import io.apexkv.admin.bootstrap.Joining;
 import io.apexkv.cli.config.LabelOptions;
-import io.apexkv.cli.config.PartitionsOption;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.core.Address;
 import io.apexkv.console.command.AddressConverter;
@@ -77,8 +76,6 @@ public final class FormatCommand extends ApexCommand {
               + " Default: ${DEFAULT-VALUE}.")
   private int groups;
 
-  @Mixin private PartitionsOption partitions;
-
   @Option(
       names = "--join",
       split = ",",
@@ -104,7 +101,6 @@ public final class FormatCommand extends ApexCommand {
 
   @Override
   public Integer call() throws IOException, StartRefused {
-    partitions.warn(spec);
     Superblock made = join.isEmpty() ? found() : join();
     spec.commandLine()
         .getOut()

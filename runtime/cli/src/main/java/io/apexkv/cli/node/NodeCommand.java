@@ -328,7 +328,6 @@ public final class NodeCommand extends ApexCommand {
       LOG.warn(
           "--skip-downtime: keys keep the time to live that they had when the cluster stopped");
     }
-    running.setAsideWith(() -> LegacyRefound.setAside(settings.localAddress()));
     NodeDialer pinned = dialer.through(launcher.routes(running));
     NodeConnector.configure(_ -> pinned);
     Optional<HttpFront> front = http.open(running, launcher.routes(running));

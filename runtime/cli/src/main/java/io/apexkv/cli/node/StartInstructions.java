@@ -31,7 +31,7 @@ final class StartInstructions {
   }
 
   /**
-   * @param info a node's reply to INFO. Older releases do not report whether they have a key
+   * @param info a node's reply to INFO; empty if no node has answered
    */
   static List<String> of(Path directory, String info) {
     String line = "to start it: " + ShellLine.apex("node", "--data-dir", ShellLine.file(directory));

@@ -141,7 +141,7 @@ public final class VerifyCommand extends ApexCommand {
     }
     if (check.hasDamage()) {
       return node
-          + " would start, because it does not need these bytes; from level 2 on it also repairs"
+          + " would start, because it does not need these bytes, and repairs"
           + " them. But the device that lost them may lose others: if that continues, replace it.";
     }
     long keys =

@@ -55,7 +55,7 @@ public record ClusterPlan(
     int founders = found.ports().ports().size();
     requireSame("--nodes", nodes, founders);
     requireSame("--groups", groups, found.groups());
-    LocalCluster wanted = found;
+    LocalCluster wanted = found.withSupportedHold();
     if (ports != null && !ports.equals(found.ports())) {
       if (found.hasChanged()) {
         throw new UserMistake(

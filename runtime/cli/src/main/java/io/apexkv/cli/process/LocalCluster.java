@@ -5,7 +5,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
-import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -143,11 +143,6 @@ public record LocalCluster(
     return withNodeOptions(Map.of("secure", "true"));
   }
 
-  /** Whether its nodes were told to hold the cluster's level below a feature's. */
-  public boolean holdsLevelBelow(FeatureGate gate) {
-    return !gate.isOpenAt(offeredLevel());
-  }
-
   /** The level that its nodes offer when this program starts them. */
   public int offeredLevel() {
     String held = nodeOptions.getOrDefault("hold-level", "");
@@ -156,9 +151,11 @@ public record LocalCluster(
         : Compatibility.PROGRAM_LEVEL;
   }
 
-  /** The same for the clients of the release that wrote disk format 1. */
-  public LocalCluster withOldClients() {
-    return withNodeOptions(Map.of("old-clients", "true"));
+  /** The same with a hold that this program supports, if an earlier version saved a lower one. */
+  public LocalCluster withSupportedHold() {
+    return offeredLevel() < ClusterLevel.OLDEST
+        ? withNodeOptions(Map.of("hold-level", Integer.toString(ClusterLevel.OLDEST)))
+        : this;
   }
 
   /**
@@ -184,7 +181,7 @@ public record LocalCluster(
         settings.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
       }
     }
-    settings.remove("partitions"); // earlier versions wrote their number, too
+    settings.keySet().removeAll(Set.of("partitions", "old-clients")); // earlier versions saved them
     try {
       Map<Integer, Integer> joined = new TreeMap<>();
       for (String name : List.copyOf(settings.keySet())) {

@@ -89,7 +89,7 @@ public final class LocalMigration {
       Wipe.delete(List.of(staging.root()));
     }
     screen.paragraph(
-        "Migrated %s to %s, with --old-clients. The old files are unchanged."
+        "Migrated %s to %s. The old files are unchanged."
             .formatted(Amounts.count(keys, "key"), ClusterFiles.shown(old.migrated().root())));
   }
 
@@ -111,8 +111,7 @@ public final class LocalMigration {
     try (BackupFile backup = BackupFile.open(file)) {
       LocalCluster cluster =
           NewCluster.plan(null, before.ports(), backup.header().groups())
-              .withNodeOptions(before.nodeOptions())
-              .withOldClients();
+              .withNodeOptions(before.nodeOptions());
       long allBytes = cluster.nodes() * backup.bytes();
       Restore restore =
           new Restore(

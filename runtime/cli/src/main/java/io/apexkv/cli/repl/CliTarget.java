@@ -80,7 +80,7 @@ final class CliTarget implements Interpreter.Target, AutoCloseable {
     if (map != null && map.keyspaces().named(name) != null) {
       return Optional.empty();
     }
-    HistoryCatalog catalog = HistoryCatalog.ask(client(), map);
+    HistoryCatalog catalog = HistoryCatalog.ask(client());
     boolean hasHistory = catalog.isKnown() ? catalog.named(name).isPresent() : map != null;
     return hasHistory ? Optional.of(client().history(name)) : Optional.empty();
   }

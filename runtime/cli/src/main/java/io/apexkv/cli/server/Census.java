@@ -178,7 +178,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
 
   /** Asks for the keyspaces with history. */
   HistoryCatalog histories() {
-    return HistoryCatalog.ask(addresses(), map());
+    return HistoryCatalog.ask(addresses());
   }
 
   /** Whether the map was ever changed. Until then nobody plans, and no leader hands over. */

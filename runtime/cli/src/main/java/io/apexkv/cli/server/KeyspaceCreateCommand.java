@@ -8,8 +8,6 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.FeatureGate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,9 +38,6 @@ import picocli.CommandLine.Parameters;
 final class KeyspaceCreateCommand extends MapCommand {
 
   private static final int WAIT_SECONDS = 30;
-
-  /** A new cluster raises its level a moment after its start. */
-  private static final Duration LEVEL_TIME = Duration.ofSeconds(5);
 
   @Parameters(paramLabel = "NAME", description = "1 to 32 ASCII letters, digits, '-' and '_'.")
   private String name = "";
@@ -137,20 +132,7 @@ final class KeyspaceCreateCommand extends MapCommand {
     }
   }
 
-  private void createWithHistory(Census before) {
-    Census census =
-        poll(
-            before,
-            now -> now.map().allows(FeatureGate.HISTORY_KEYSPACES),
-            _ -> "waiting for level 2",
-            LEVEL_TIME);
-    if (!census.map().allows(FeatureGate.HISTORY_KEYSPACES)) {
-      throw new UserMistake(
-          "a keyspace with history needs level 2, but the cluster is at level "
-              + census.map().level()
-              + ".",
-          "Upgrade all servers, without --hold-level; see docs/guides/upgrading.md.");
-    }
+  private void createWithHistory(Census census) {
     boolean isNew = new HistoryAdmin(census).create(name);
     say(
         new Facts().add("name", name).add("kind", kind).add("created", isNew),

@@ -51,7 +51,7 @@ abstract class RecoveryCommand extends MapCommand {
           ExitCodes.FAILED,
           "server %d could not set its files aside (%s), so nothing was changed."
               .formatted(server, failed.getMessage()),
-          "It needs version 0.2.0 or later, and free space for a copy of its log and snapshots. Or"
+          "It needs free space for a copy of its log and snapshots. Or"
               + " copy the data directories while the servers are stopped, and add"
               + " --no-set-aside.");
     }

@@ -17,7 +17,6 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Configuration.Row;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import java.io.IOException;
 import java.time.Duration;
@@ -133,7 +132,7 @@ public final class RefoundCommand extends RecoveryCommand {
     List<String> risks =
         RefoundRisks.of(stuck.getFirst().group() == ClusterMap.GROUP, map.keyspaces().rows(), lost);
     if (!acceptsLoss || !isNamed(map)) {
-      List<String> warning = warning(stuck, map, canJump(census));
+      List<String> warning = warning(stuck, map);
       warning.addAll(lostRanges(census));
       warning.addAll(risks);
       say(facts(stuck, map), warning);
@@ -152,9 +151,6 @@ public final class RefoundCommand extends RecoveryCommand {
                       + (keepsOlderValues ? " --keep-older-values" : "")
                       + (hidesOlderValues ? " --hide-older-values" : "")
                       + " --accept-loss"));
-    }
-    if (!keepsOlderValues && !hidesOlderValues) {
-      refuseOldSalvagers(stuck, map);
     }
     setFilesAside(census, server -> stuck.stream().anyMatch(said -> losesFiles(said, server)));
     census.voices().forEach(voice -> AdminClient.of(voice.address(), ANSWER_TIME).allowRefound());
@@ -258,29 +254,6 @@ public final class RefoundCommand extends RecoveryCommand {
     }
   }
 
-  /** Version 0.2.0 can only revive locks or delete intact keys, so the operator must choose. */
-  static void refuseOldSalvagers(List<Testimony> stuck, ClusterMap map) {
-    Optional<String> problem = oldSalvagers(stuck, map);
-    if (problem.isPresent()) {
-      throw new UserMistake(
-          "nothing was changed, because " + problem.get(),
-          "Restart the servers with this version. Or accept that with --keep-older-values, or give"
-              + " --hide-older-values, which may delete intact keys.");
-    }
-  }
-
-  private static Optional<String> oldSalvagers(List<Testimony> stuck, ClusterMap map) {
-    Predicate<Testimony> isOld =
-        said ->
-            said.salvager(map)
-                .filter(id -> !said.of(id).has(GroupReport.ENDS_STALE_LOCKS))
-                .isPresent();
-    return partitions(stuck, isOld)
-        .map(
-            names ->
-                "a server of version 0.2.0 may revive ended locks and leases in " + names + ".");
-  }
-
   /** Whether --lost has the servers that do not answer, and besides them only gone ones. */
   private boolean isNamed(ClusterMap map) {
     return named.stream().filter(id -> !map.isGone(id)).sorted().distinct().toList().equals(lost);
@@ -297,7 +270,7 @@ public final class RefoundCommand extends RecoveryCommand {
             || LostMajority.awaitsRefounding(map.assignment(said.group())));
   }
 
-  private List<String> warning(List<Testimony> stuck, ClusterMap map, boolean jumps) {
+  private List<String> warning(List<Testimony> stuck, ClusterMap map) {
     List<Testimony> partitions = stuck.stream().filter(said -> said.group() != 0).toList();
     List<String> sentences = new ArrayList<>();
     if (!lost.isEmpty()) {
@@ -355,7 +328,6 @@ public final class RefoundCommand extends RecoveryCommand {
           "A salvage removes the locks and leased keys whose end may be unreadable, even if their"
               + " holder still runs: ALL of them if its log is damaged too. A Redis lock is an"
               + " ordinary key, and may return until it expires.");
-      oldSalvagers(stuck, map).ifPresent(problem -> sentences.add("Upgrade first: " + problem));
     }
     if (!damaged.isEmpty() || !stateless.isEmpty()) {
       sentences.add(setAsideNotice());
@@ -384,11 +356,6 @@ public final class RefoundCommand extends RecoveryCommand {
                             .orElse(" has no survivor: ALL its keys are lost.")));
     if (partitions.size() > MOST_LINES) {
       sentences.add("And " + (partitions.size() - MOST_LINES) + " more: --json.");
-    }
-    if (!jumps) {
-      sentences.add(
-          "The versions and fencing tokens of lost writes will be given again, to other writes."
-              + " To avoid that, first upgrade all survivors, without --hold-level.");
     }
     if (!lost.isEmpty() || (damaged.isEmpty() && stateless.isEmpty())) {
       sentences.add(
@@ -431,7 +398,7 @@ public final class RefoundCommand extends RecoveryCommand {
                     "A damaged replica of "
                         + names
                         + " is dropped with ALL its keys, which the survivor may lack. Only one"
-                        + " replica is salvaged, and that needs level 3, an intact snapshot header,"
+                        + " replica is salvaged, and that needs an intact snapshot header"
                         + " and a restart after the damage was found. If a header is intact, 'apex"
                         + " export --data-dir' extracts keys from the checkpoint."));
     return sentences;
@@ -480,20 +447,13 @@ public final class RefoundCommand extends RecoveryCommand {
         .add("lastIndex", best.map(server -> said.of(server).lastIndex()).orElse(0L));
   }
 
-  /** Whether the cluster is, or will be without the lost servers, at the level that has jumps. */
-  private static boolean canJump(Census census) {
-    return census.map().allows(FeatureGate.VERSION_BUMPS)
-        || census.voices().stream()
-            .allMatch(voice -> FeatureGate.VERSION_BUMPS.isOpenAt(voice.report().programLevel()));
-  }
-
   private boolean mapGroupLeads(Census census) {
     Testimony said = Testimony.take(census, ClusterMap.GROUP);
     List<Integer> absent = Stream.concat(lost.stream(), said.damaged().stream()).toList();
     if (LostMajority.survives(said.rows(census.map()), absent)) {
       return true;
     }
-    // If group 0 has not begun, no server has anything of it.
+    // Group 0 may not have had its first election.
     refound(
         census,
         said,
@@ -526,11 +486,6 @@ public final class RefoundCommand extends RecoveryCommand {
             .allMatch(row -> lost.contains(row.id()) || census.voice(row.id()) != null);
     if (voice == null || !hasAll || done.contains(said.group())) {
       return;
-    }
-    if (said.group() != ClusterMap.GROUP
-        && canJump(census)
-        && !voice.report().map().allows(FeatureGate.VERSION_BUMPS)) {
-      return; // the level rises in a moment
     }
     long salvageMode =
         GroupReport.SALVAGE_SNAPSHOT | (hidesOlderValues ? 0 : GroupReport.KEEP_OLDER_VALUES);

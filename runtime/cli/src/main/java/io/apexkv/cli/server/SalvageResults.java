@@ -93,8 +93,7 @@ final class SalvageResults {
 
   private static String outcome(@Nullable SalvageCounts result) {
     if (result == null) {
-      return " reports no key counts: its server has restarted, or runs version 0.2.0, which may"
-          + " revive ended locks and leases. See 'apex status'.";
+      return " reports no key counts: its server has restarted. See 'apex status'.";
     }
     return result.isRunning()
         ? " is still being salvaged. See 'apex status'."

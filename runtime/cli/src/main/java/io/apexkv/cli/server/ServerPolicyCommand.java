@@ -54,7 +54,7 @@ final class ServerPolicyCommand extends MapCommand {
       names = "--cross-partition-transactions",
       description =
           "Lets transactions span partitions, and waits until all reachable servers know it. This"
-              + " is permanent, and the 'apex backup' of older versions is refused afterwards.")
+              + " is permanent.")
   private boolean enablesTransactions;
 
   @Override

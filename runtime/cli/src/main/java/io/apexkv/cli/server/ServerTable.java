@@ -1,14 +1,15 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.Table;
 import io.apexkv.console.text.Table.Cell;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -65,42 +66,42 @@ record ServerTable(Census census) {
         .toList();
   }
 
-  /** What an operator must know during a rolling upgrade or a hold; empty at other times. */
+  /** What an operator must know during a rolling upgrade; empty at other times. */
   Optional<String> upgrade() {
-    int level = census.map().level();
+    List<Integer> outdated =
+        census.voices().stream()
+            .filter(voice -> voice.report().programLevel() < ClusterLevel.OLDEST)
+            .map(voice -> voice.description().node())
+            .sorted()
+            .toList();
+    if (!outdated.isEmpty()) {
+      return Optional.of(
+          "Warning: "
+              + ClusterView.outdatedMessage("server", outdated)
+              + ". To upgrade, stop them all, and start them with this version.");
+    }
+    int level = level();
     List<Integer> awaited =
         census.map().servers().stream()
             .filter(ServerRow::isAwaitedByUpgrade)
             .map(ServerRow::id)
             .filter(id -> !isUpgraded(census.voice(id)))
             .toList();
-    if (awaited.isEmpty()) {
-      return Optional.empty();
-    }
-    String servers = Amounts.numbered("server", awaited);
-    if (census.voices().stream().anyMatch(this::isUpgraded)) {
-      return Optional.of(
-          "The cluster stays at level "
-              + level
-              + " until the newer program runs on "
-              + servers
-              + ", too, without --hold-level.");
-    }
-    // A server that holds the level reports what an older program would.
-    return level >= Compatibility.PROGRAM_LEVEL
+    boolean mayRise = census.voices().stream().anyMatch(this::isUpgraded);
+    return awaited.isEmpty() || !mayRise
         ? Optional.empty()
         : Optional.of(
-            "The cluster is held at level "
-                + level
-                + " until this program, which has level "
-                + Compatibility.PROGRAM_LEVEL
-                + ", runs on "
-                + servers
-                + " without --hold-level.");
+            "The cluster stays at level %d until the newer program runs on %s, too, without --hold-level."
+                .formatted(level, Amounts.numbered("server", awaited)));
   }
 
   private boolean isUpgraded(Census.@Nullable Voice voice) {
-    return voice != null && voice.report().programLevel() > census.map().level();
+    return voice != null && voice.report().programLevel() > level();
+  }
+
+  /** A map from old data has a lower level until group 0 has elected a leader. */
+  private int level() {
+    return Math.max(ClusterLevel.OLDEST, census.map().level());
   }
 
   static String state(ServerRow server) {

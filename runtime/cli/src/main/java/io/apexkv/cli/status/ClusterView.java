@@ -15,10 +15,12 @@ import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
+import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.disk.DirectoryLock;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,9 +41,14 @@ import java.util.stream.Stream;
  * @param halts of the local nodes that are down because they have halted
  * @param level the cluster's compatibility level; {@link #UNKNOWN_LEVEL} if no node has reported
  *     one
+ * @param outdated the nodes that are too old to be peers of this version
  */
 public record ClusterView(
-    List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts, int level) {
+    List<NodeView> nodes,
+    @Nullable ClusterMap map,
+    List<LastHalt> halts,
+    int level,
+    List<Integer> outdated) {
 
   /** The level of a view in which no node has reported a map. */
   public static final int UNKNOWN_LEVEL = -1;
@@ -57,11 +64,12 @@ public record ClusterView(
   public ClusterView {
     nodes = List.copyOf(nodes);
     halts = List.copyOf(halts);
+    outdated = List.copyOf(outdated);
   }
 
   /** The view of a cluster whose level is unknown. */
   public ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts) {
-    this(nodes, map, halts, UNKNOWN_LEVEL);
+    this(nodes, map, halts, UNKNOWN_LEVEL, List.of());
   }
 
   /** The view of a cluster in which no node is known to have halted. */
@@ -108,7 +116,7 @@ public record ClusterView(
             .filter(node -> node.condition() == NodeView.Condition.DOWN)
             .flatMap(node -> LastHalt.of(files, node.node()).stream())
             .toList();
-    return new ClusterView(view.nodes, view.map, halts, view.level);
+    return new ClusterView(view.nodes, view.map, halts, view.level, view.outdated);
   }
 
   /** A copy of a local cluster has the ports and the identity of its original. */
@@ -146,7 +154,7 @@ public record ClusterView(
       }
     }
     int level = found.level().orElse(UNKNOWN_LEVEL);
-    return new ClusterView(List.copyOf(nodes.values()), map, List.of(), level);
+    return new ClusterView(List.copyOf(nodes.values()), map, List.of(), level, found.outdated());
   }
 
   /** Asks nodes anywhere, and then the other members. Null if no node answers. */
@@ -176,7 +184,8 @@ public record ClusterView(
 
   /** Returns this view with new answers from the serving nodes. */
   ClusterView refreshed() {
-    return new ClusterView(AdminClient.fanOut(nodes, ClusterView::askAgain), map, halts, level);
+    return new ClusterView(
+        AdminClient.fanOut(nodes, ClusterView::askAgain), map, halts, level, outdated);
   }
 
   private static NodeView askAgain(NodeView node) {
@@ -285,14 +294,29 @@ public record ClusterView(
     return descriptions().filter(node -> node.state() == ClusterDescription.State.SERVING).toList();
   }
 
+  /** Says that these nodes are too old to be peers of this version. */
+  public static String outdatedMessage(String noun, List<Integer> nodes) {
+    return "a version before 0.3.0, or --hold-level below %d, runs on %s, which this version ignores"
+        .formatted(ClusterLevel.OLDEST, Amounts.numbered(noun, nodes));
+  }
+
+  /** Refuses to start local nodes beside those that they would ignore. */
+  public void requireNoOutdatedNode() {
+    if (!outdated.isEmpty()) {
+      throw new UserMistake(
+          outdatedMessage("node", outdated) + ".",
+          "Stop all nodes, then start them with this version: ./apex down && ./apex up");
+    }
+  }
+
   /** Whether the cluster is known to be below a level. */
   public boolean isBelow(int wanted) {
     return level != UNKNOWN_LEVEL && level < wanted;
   }
 
   /**
-   * Whether the cluster is known to move each partition's leadership to its planned leader. In an
-   * unchanged cluster that depends on the level and the release, so this method asks the nodes.
+   * Whether the cluster is known to move each partition's leadership to its planned leader. For an
+   * unchanged cluster, this method asks the nodes.
    */
   public boolean balancesLeaders() {
     if (map != null) {

@@ -8,10 +8,6 @@ import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,30 +22,22 @@ public record HistoryCatalog(List<HistoryName> names, String error) {
 
   public static final HistoryCatalog NONE = new HistoryCatalog(List.of(), "");
 
-  /** Fetches the catalog, unless the cluster level is too low for keyspaces with history. */
-  public static HistoryCatalog ask(List<String> addresses, @Nullable ClusterMap map) {
+  /** Fetches the catalog. */
+  public static HistoryCatalog ask(List<String> addresses) {
     try (ApexClient client = NodeConnector.client(addresses).build()) {
-      return ask(client, map);
+      return ask(client);
     }
   }
 
   /** Fetches the catalog through an existing client. */
-  public static HistoryCatalog ask(ApexClient client, @Nullable ClusterMap map) {
-    if (map != null && !map.allows(FeatureGate.HISTORY_KEYSPACES)) {
-      return NONE;
-    }
+  public static HistoryCatalog ask(ApexClient client) {
     CompletableFuture<HistoryCatalog> result = new CompletableFuture<>();
     HistoryCalls.list(
         client::submit,
         HistoryCallback.of(
             names -> result.complete(new HistoryCatalog(names, "")),
-            failure -> result.complete(ofFailure(failure.message()))));
+            failure -> result.complete(new HistoryCatalog(List.of(), failure.message()))));
     return result.join();
-  }
-
-  private static HistoryCatalog ofFailure(String failure) {
-    boolean isOldServer = ErrorWord.of(failure) == ErrorWord.UNSUPPORTED;
-    return isOldServer ? NONE : new HistoryCatalog(List.of(), failure);
   }
 
   public boolean isKnown() {

@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 /**
  * The nodes' latest reports on corruption, repairs, scrubs and lagging peers.
  *
- * @param reports by node id; unreachable nodes and older releases are missing
+ * @param reports by node id; unreachable nodes are missing
  */
 public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
 
@@ -216,7 +216,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
           "if "
               + noun
               + "s are down, start them: one intact copy is enough. Replace those that are"
-              + " permanently lost, and finish any upgrade; see docs/guides/repair.md");
+              + " permanently lost; see docs/guides/repair.md");
     }
     return lines;
   }

@@ -13,7 +13,6 @@ import io.apexkv.console.text.Style;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.disk.MemoryFileSystem;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,6 +48,11 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     RepairStatus repairs = report.repairs();
     List<String> remarks = new ArrayList<>();
     remarks.add(verdict(report));
+    if (!view.outdated().isEmpty()) {
+      remarks.add(
+          ClusterView.outdatedMessage("node", view.outdated())
+              + ": to upgrade, stop them all, and start them with this version");
+    }
     remarks.addAll(report.certificates().warnings());
     view.serving().stream()
         .filter(told -> report.lagging().contains(told.node()))
@@ -95,19 +99,6 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       if (told != null) {
         remarks.addAll(remarks(node, told));
       }
-    }
-    boolean isMemoryFull =
-        view.serving().stream()
-            .flatMap(one -> one.groups().stream())
-            .anyMatch(GroupStatus::refusing);
-    if (isMemoryFull
-        && view.level() != ClusterView.UNKNOWN_LEVEL
-        && !FeatureGate.SSTABLES.isOpenAt(view.level())) {
-      remarks.add(
-          "at level "
-              + view.level()
-              + " the cluster can't flush keys to disk. The level rises once every server has"
-              + " started with this version, without --hold-level");
     }
     return remarks;
   }
@@ -323,7 +314,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     if (!report.blockedKeys().isEmpty()) {
       return "unfinished transactions block some keys";
     }
-    // An older release reports no key ranges.
+    // A damaged table may have no known key range.
     List<Integer> withBadTable =
         report
             .repairs()

@@ -68,7 +68,7 @@ final class KeyspaceResolver {
 
   private HistoryCatalog histories() {
     if (histories == null) {
-      histories = HistoryCatalog.ask(addresses, map);
+      histories = HistoryCatalog.ask(addresses);
     }
     return histories;
   }

@@ -101,7 +101,7 @@ public final class UserClient {
   }
 
   /**
-   * The latest user table on any server. Older releases have no users.
+   * The latest user table on any server.
    *
    * @throws UserMistake if no server responds in time
    */
@@ -119,9 +119,6 @@ public final class UserClient {
         return best.get();
       }
       for (NodeResponse response : answers) {
-        if (ErrorWord.of(response.error()) == ErrorWord.UNSUPPORTED) {
-          return new UserReport(0, true, UserTable.OPEN);
-        }
         if (response.isRefusal()) {
           throw refusal(
               response.error(),

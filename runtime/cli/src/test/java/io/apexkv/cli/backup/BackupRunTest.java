@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.admin.MapClient;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.local.Ports;
 import io.apexkv.client.ApexClient;
@@ -48,7 +47,6 @@ class BackupRunTest {
   void withoutACutEachGroupIsSavedAloneUnlessACutIsRequired() throws Exception {
     ApexRun.on(directory.resolve("up"), "up --groups 2 --segment-bytes 8m", "--ports", port)
         .ended(0);
-    new MapClient(addresses, LONG).await("reach level 3", map -> map.level() >= 3);
     try (ApexClient client = ApexClient.builder(addresses.getFirst()).timeout(LONG).build()) {
       for (int i = 0; i < 20; i++) {
         client.put("k" + i, "v");

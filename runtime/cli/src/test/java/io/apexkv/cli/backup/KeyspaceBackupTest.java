@@ -12,7 +12,6 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.backup.SavedKeyspace.MissingWrites;
@@ -56,7 +55,6 @@ class KeyspaceBackupTest {
     try (RunningNode _ = RunningNode.start(node);
         KeyValueClient admin = KeyValueClient.await(node.port());
         BackupSources sources = new BackupSources(addresses, LONG)) {
-      new MapClient(addresses, LONG).await("rise", map -> map.allows(FeatureGate.QUORUM_SCANS));
       admin.change(CREATE);
       ClusterMap before = sources.retry("read the map", sources::map);
       assertEquals(List.of(), problems(sources, addresses, before));
@@ -90,7 +88,6 @@ class KeyspaceBackupTest {
                 RunningNode.formatted(directory.resolve("node" + id), id, members, 1)));
       }
       MapClient maps = new MapClient(first, LONG);
-      maps.await("rise", map -> map.allows(FeatureGate.QUORUM_SCANS));
       maps.change(
           new MapChange.CreateKeyspace(new KeyspaceSettings("carts", 3, 1, 3, false, 60_000)));
       ClusterMap map =

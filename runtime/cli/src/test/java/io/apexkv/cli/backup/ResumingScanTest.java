@@ -4,14 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.apexkv.admin.MapClient;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
@@ -40,8 +38,6 @@ class ResumingScanTest {
             ApexClient.builder(settings.localAddress()).timeout(Duration.ofMinutes(1)).build()) {
       admin.change(
           new MapChange.CreateKeyspace(new KeyspaceSettings("carts", 1, 1, 1, false, 60_000)));
-      new MapClient(List.of(settings.localAddress()), Duration.ofMinutes(1))
-          .await("allow scans", map -> map.allows(FeatureGate.QUORUM_SCANS));
       KEYS.forEach(key -> client.keyspace("carts").put(key, "v"));
 
       ResumingScan items = new ResumingScan(scan -> refusedAfterOneKey(client, scan), 1);

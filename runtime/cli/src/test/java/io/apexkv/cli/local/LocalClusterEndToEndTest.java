@@ -93,6 +93,26 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
   }
 
   @Test
+  @Tag("full")
+  void settingsThatAnEarlierVersionSavedStillStartTheCluster() throws Exception {
+    apex("up", "--ports", Ports.someFree(1).toString(), "--timeout", "120").ended(0);
+    apex("cli", "PUT", "k", "kept").ended(0);
+    apex("down").ended(0);
+    String saved =
+        Files.readString(files().cluster()) + "hold-level=2\nold-clients=true\npartitions=1\n";
+    Files.writeString(files().cluster(), saved);
+
+    apex("up", "--hold-level", "2").ended(64).said("can't be rolled back");
+    apex("restart", "all").ended(64).said("can't be rolled back");
+    assertEquals(saved, Files.readString(files().cluster()));
+
+    apex("up", "--timeout", "120").ended(0).said("The saved --hold-level 2 is too low");
+    assertEquals("kept\n", apex("cli", "GET", "k").out());
+    assertEquals(Map.of("hold-level", "4"), LocalCluster.read(files()).nodeOptions());
+    assertFalse(apex("up").ended(0).says("too low"));
+  }
+
+  @Test
   void aUsedPortIsNamedAndNothingIsLeft() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       List<Integer> ports = new ArrayList<>(Ports.someFree(2).ports());

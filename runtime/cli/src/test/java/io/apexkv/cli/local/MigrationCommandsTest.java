@@ -44,7 +44,7 @@ class MigrationCommandsTest {
     for (int node = 1; node <= 3; node++) {
       String one = path(nodes.replace("?", "" + node));
       String other = path(nodes.replace("?", "" + (1 + node % 3)));
-      apex("migrate", path("backup"), one, other).ended(0).said("with --old-clients");
+      apex("migrate", path("backup"), one, other).ended(0).said("migrated");
       Map<String, String> found = keysOf(directory.resolve("backup"));
       for (ExpectedKey key : expected) {
         String value = found.remove(key.key());
@@ -81,11 +81,8 @@ class MigrationCommandsTest {
     apex("migrate", path("backup"), data, path("nodes/2")).ended(64).said("never overwrites");
     assertEquals(before, files(directory.resolve("nodes")));
 
-    apex("restore", path("backup"), "--cluster=7", "--id=1", path("new"))
-        .ended(0)
-        .said("--old-clients");
+    apex("restore", path("backup"), "--cluster=7", "--id=1", path("new")).ended(0).said("restored");
     apex("restore", path("backup"), "--dir", path("up")).ended(0).said("restored");
-    assertTrue(Files.readString(directory.resolve("up/cluster")).contains("old-clients=true"));
 
     flip(Path.of(data, WAL));
     apex("verify", data).ended(1).said("It is also damaged: " + WAL + " has a wrong checksum");
@@ -115,7 +112,7 @@ class MigrationCommandsTest {
     assertEquals(before, after);
     LocalCluster migrated = LocalCluster.read(old.migrated());
     assertEquals(LocalCluster.read(old).ports(), migrated.ports());
-    assertEquals(Map.of("log-budget", "8589934592", "old-clients", "true"), migrated.nodeOptions());
+    assertEquals(Map.of("log-budget", "8589934592"), migrated.nodeOptions());
     assertFalse(up(old).out().contains("Migrated"));
 
     flip(old.data(3).resolve(SUPERBLOCK));

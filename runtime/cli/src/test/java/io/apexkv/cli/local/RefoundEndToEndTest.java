@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real servers are lost for good, and with them the majority. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
@@ -79,13 +79,9 @@ class RefoundEndToEndTest extends LocalClusterFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 4", "false, 4", "false, 3"})
-  void theLossOfUsersStoresATableThatAdmitsNoAnonymousClient(boolean losesAll, int level)
-      throws IOException {
-    apex(
-            "up --secure --segment-bytes 4m --memory 128m --hold-level " + level,
-            "--ports",
-            Ports.someFree(1).toString())
+  @ValueSource(booleans = {true, false})
+  void theLossOfUsersStoresATableThatAdmitsNoAnonymousClient(boolean losesAll) throws IOException {
+    apex("up --secure --segment-bytes 4m --memory 128m ", "--ports", Ports.someFree(1).toString())
         .ended(0);
     apex("user grant default admin").ended(0);
     apex("user revoke default admin").ended(0);
@@ -172,7 +168,7 @@ class RefoundEndToEndTest extends LocalClusterFixture {
             Ports.someFree(1).toString())
         .ended(0);
     apex("keyspace create etcd --kind history").ended(0);
-    int id = HistoryCatalog.ask(cluster("apex").addresses(), null).require("etcd").id();
+    int id = HistoryCatalog.ask(cluster("apex").addresses()).require("etcd").id();
     String salvaged = "salvaged-" + id;
     apex("role grant etcd" + id + "-auth-enabled monitor")
         .ended(0); // as 'etcdctl auth enable' does

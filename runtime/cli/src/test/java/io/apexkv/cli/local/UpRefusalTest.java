@@ -54,8 +54,8 @@ class UpRefusalTest {
           Map.entry(List.of("--http", "+65000"), "is above 65535"),
           Map.entry(List.of("--http", "off", "--admin"), "need HTTP"),
           Map.entry(List.of("--http-hosts", "http://a"), "expected host names"),
-          Map.entry(
-              List.of("--cross-partition-transactions", "--hold-level", "2"), "needs level 3"),
+          Map.entry(List.of("--hold-level", "3"), "can't be rolled back"),
+          Map.entry(List.of("--old-clients=false"), "Upgrade the programs"),
           Map.entry(List.of("--timeout", "0"), "expected 1 to"));
 
   @TempDir private Path directory;

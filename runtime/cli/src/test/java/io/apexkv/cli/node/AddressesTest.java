@@ -64,7 +64,7 @@ class AddressesTest {
     await(new AddressAnnouncer(before, false)::tryAnnounce);
     assertFalse(third(first).hasMoved());
     long risen = report(old).version();
-    await(() -> keptMap(directory.resolve("3")) >= risen); // else it would forget the level
+    await(() -> keptMap(directory.resolve("3")) >= risen); // else it would forget the identity
 
     opened.closeNewest();
     List<Member> itsView = List.of(founders.get(0), founders.get(1), new Member(3, moved));
@@ -91,7 +91,7 @@ class AddressesTest {
   }
 
   @Test
-  void aServerThatHasMissedTheRiseOfTheLevelIsFollowedToo() throws Exception {
+  void aServerThatHasMissedTheFirstMapIsFollowedToo() throws Exception {
     List<Member> places = RunningNode.members(4);
     List<Member> founders = places.subList(0, 3);
     String first = founders.getFirst().address();

@@ -8,6 +8,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.node.RunningNode;
 import io.apexkv.server.node.SuperblockPaths;
 import java.io.IOException;
@@ -52,7 +53,7 @@ abstract class Deployment implements AutoCloseable {
   final Path root;
   final Vocabulary vocabulary;
 
-  /** Whether instances start as before an upgrade, held one level back. */
+  /** Whether instances start as before an upgrade, with the level held. */
   boolean isOld;
 
   final List<Instance> members = new ArrayList<>();
@@ -76,7 +77,7 @@ abstract class Deployment implements AutoCloseable {
   }
 
   final int heldLevel() {
-    return Compatibility.PROGRAM_LEVEL - (isOld ? 1 : 0);
+    return isOld ? ClusterLevel.OLDEST : Compatibility.PROGRAM_LEVEL;
   }
 
   abstract boolean isReady(Instance instance) throws InterruptedException;

@@ -280,7 +280,6 @@ class LifecycleTest {
   private static void upgrade(Deployment cluster) throws Exception {
     MapClient maps =
         new MapClient(List.of(cluster.members.getFirst().address), Duration.ofMinutes(3));
-    maps.await("see the old level", map -> map.level() == cluster.heldLevel());
     cluster.isOld = false;
     for (Instance member : cluster.members) {
       restart(cluster, List.of(member), /* moves= */ false);

@@ -132,6 +132,10 @@ class NodeConfigTest {
         assertThrows(UserMistake.class, () -> table(Map.of("APEX_NODE_MEMORY", "lots")))
             .paragraph();
     assertTrue(said.endsWith("--memory comes from APEX_NODE_MEMORY."), said);
+    said =
+        assertThrows(UserMistake.class, () -> table(Map.of("APEX_NODE_OLD_CLIENTS", "true")))
+            .paragraph();
+    assertTrue(said.contains("has removed it. Upgrade the programs"), said);
   }
 
   @Test
@@ -147,6 +151,8 @@ class NodeConfigTest {
     refused("data-dir: ~", "line 1: 'data-dir' has no value");
     refused("cluster-key: null", "line 1: 'cluster-key' has no value");
     refused("port: {a: b}", "line 1: expected a single value");
+    refused("old-clients: true", "has removed it. Upgrade the programs");
+    refused("\nhold-level: 3", "can't be rolled back");
     refused("port=1", "line 1: expected names with values");
     refused("port: 1\n\tbind: x", "line 2: found character");
     refused("port: 1\r\n\r\nbind: a\007", "line 3: it has the character U+0007");

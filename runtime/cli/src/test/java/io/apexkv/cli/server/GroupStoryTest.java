@@ -159,15 +159,6 @@ final class GroupStoryTest {
   }
 
   @Test
-  void aServerThatMayReviveLocksDoesNotSalvageByDefault() {
-    int old = GroupReport.STATE_LOST | GroupReport.SALVAGEABLE;
-    List<Testimony> stuck = List.of(new Testimony(1, Map.of(1, report(1, 0, 0, old))));
-    assertThrows(UserMistake.class, () -> RefoundCommand.refuseOldSalvagers(stuck, MAP));
-    GroupReport upgraded = report(1, 0, 0, old | GroupReport.ENDS_STALE_LOCKS);
-    RefoundCommand.refuseOldSalvagers(List.of(new Testimony(1, Map.of(1, upgraded))), MAP);
-  }
-
-  @Test
   void theDryRunNamesTheWritesThatAReplayGetsWrong() {
     String text = dryRun(GroupReport.STATE_LOST | GroupReport.SALVAGEABLE);
     assertTrue(

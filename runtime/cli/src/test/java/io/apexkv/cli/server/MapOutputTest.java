@@ -10,7 +10,6 @@ import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.console.command.ExitCodes;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
@@ -156,25 +155,20 @@ class MapOutputTest {
 
   @Test
   void theListSaysWhomAnUpgradeWaitsFor() {
-    levels = Map.of(1, 1, 3, 1);
+    levels = Map.of(1, 5, 2, 4, 3, 5);
     assertEquals(
         Optional.of(
-            "The cluster stays at level 0 until the newer program runs on servers 2 and 3, too,"
+            "The cluster stays at level 4 until the newer program runs on servers 2 and 3, too,"
                 + " without --hold-level."),
         new ServerTable(census(1, 2)).upgrade());
   }
 
   @Test
-  void theListSaysThatAllServersHoldTheLevel() {
-    assertEquals(
-        Optional.of(
-            "The cluster is held at level 0 until this program, which has level "
-                + Compatibility.PROGRAM_LEVEL
-                + ", runs on servers 1, 2 and 3 without --hold-level."),
-        new ServerTable(census(1, 2, 3)).upgrade());
-    map = map.withLevel(Compatibility.PROGRAM_LEVEL);
-    levels = Map.of(1, map.level(), 2, map.level());
-    assertEquals(Optional.empty(), new ServerTable(census(1, 2)).upgrade());
+  void theListNamesServersThatAreTooOld() {
+    levels = Map.of(1, 4, 2, 3, 3, 0);
+    String text = new ServerTable(census(1, 2, 3)).upgrade().orElseThrow();
+    assertTrue(text.contains("before 0.3.0") && text.contains("on servers 2 and 3,"), text);
+    assertEquals(Optional.empty(), new ServerTable(census(1)).upgrade());
   }
 
   @Test

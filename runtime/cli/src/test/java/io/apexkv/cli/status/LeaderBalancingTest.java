@@ -3,7 +3,6 @@ package io.apexkv.cli.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.admin.MapClient;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
 import java.nio.file.Path;
@@ -19,15 +18,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 class LeaderBalancingTest {
   @ParameterizedTest
-  @CsvSource({"0,2,false", "1,2,true", "3,2,true", "3,1,false"})
+  @CsvSource({"2,true", "1,false"})
   void anUnchangedClusterBalancesSeveralPartitionsOnceItStoresAMap(
-      int level, int groups, boolean balances, @TempDir Path directory) throws Exception {
-    NodeSettings settings =
-        RunningNode.formatted(directory, 1, RunningNode.members(1), groups)
-            .withCompatibility(new Compatibility(level));
+      int groups, boolean balances, @TempDir Path directory) throws Exception {
+    NodeSettings settings = RunningNode.formatted(directory, 1, RunningNode.members(1), groups);
     try (RunningNode _ = RunningNode.start(settings)) {
       List<String> servers = List.of(settings.localAddress());
-      new MapClient(servers, Duration.ofMinutes(1)).await("rise", map -> map.level() == level);
+      new MapClient(servers, Duration.ofMinutes(1))
+          .await("store a map", map -> map.incarnation() != 0);
       assertEquals(balances, ClusterView.require(servers).balancesLeaders());
     }
   }

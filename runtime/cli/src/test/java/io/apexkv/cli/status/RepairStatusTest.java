@@ -179,7 +179,7 @@ class RepairStatusTest {
   }
 
   @Test
-  void noUsageIsShownIfTheFullestNodeRunsAnOlderRelease() {
+  void noUsageIsShownIfTheFullestNodeReportsNone() {
     RepairReport upgraded = writable(2L << 30).withDisk(new DiskUsage(1, 2, 3, 4, 5, 6));
     assertFalse(survey(writable(1L << 30), upgraded).showsDiskUsage());
     assertTrue(survey(writable(4L << 30), upgraded).showsDiskUsage());

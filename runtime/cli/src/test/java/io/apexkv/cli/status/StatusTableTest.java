@@ -216,17 +216,12 @@ class StatusTableTest {
   }
 
   @Test
-  void fullMemoryBelowLevel2NamesTheLevelAsItsCause() {
-    GroupStatus refusing = new GroupStatus(1, Role.LEADER, 1, 4, 100, 99, 101, false, true, false);
-    List<NodeView> nodes = List.of(view(1, ExampleDescriptions.of(1, List.of(refusing))));
-    for (int level = 0; level <= 2; level++) {
-      String text = String.join(" ", print(new ClusterView(nodes, null, List.of(), level), WIDE));
-      assertEquals(
-          level < 2, text.contains("at level " + level + " the cluster can't flush"), text);
-    }
-    ClusterView withoutMap = new ClusterView(nodes);
-    assertEquals(ClusterView.UNKNOWN_LEVEL, withoutMap.level());
-    assertFalse(String.join(" ", print(withoutMap, WIDE)).contains("at level"));
+  void nodesThatAreTooOldAreNamed() {
+    List<NodeView> nodes = withFullDisks().nodes();
+    String text =
+        String.join(" ", print(new ClusterView(nodes, null, List.of(), 4, List.of(3)), WIDE));
+    assertTrue(text.contains("before 0.3.0") && text.contains("runs on node 3"), text);
+    assertFalse(String.join(" ", print(new ClusterView(nodes), WIDE)).contains("0.3.0"));
   }
 
   private static ClusterView withFullDisks(Integer... full) {

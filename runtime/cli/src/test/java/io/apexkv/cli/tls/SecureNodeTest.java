@@ -319,7 +319,7 @@ class SecureNodeTest {
     NodeDialer client = NodeDialer.of(keys.ofClient());
     AUDITED.clear();
     exchange(client, "FLUSHALL\r\nSET secret marked\r\n");
-    exchange(client, "APEXKV CHECKPOINT never\r\nAPEXKV ALLOW-REFOUND\r\n");
+    exchange(client, "APEXKV CHECKPOINT never\r\n");
     exchange(
         client,
         frame(ClientCommand.SCRUB, 1, 0)
@@ -346,7 +346,6 @@ class SecureNodeTest {
             "LOGIN CLIENT|CN=client||",
             "ADMIN CLIENT|CN=client|FLUSHALL|asked",
             "ADMIN CLIENT|CN=client|APEXKV CHECKPOINT|asked",
-            "ADMIN CLIENT|CN=client|APEXKV ALLOW-REFOUND|asked",
             "ADMIN CLIENT|CN=client|SCRUB|ok",
             "ADMIN CLIENT|CN=client|CHANGE_MAP malformed|MALFORMED: ",
             "BACKUP CLIENT|CN=client||",

@@ -5,7 +5,7 @@ const LABELS = { live: "live data", log: "log files" };
 
 /**
  * The bar leaves out the free space, which would hide everything else on a large disk.
- * @param {Record<string, number>} [parts] The bytes of each part. A node of an earlier release reports none.
+ * @param {Record<string, number>} [parts] The bytes of each part. Missing if the node has not reported them.
  * @returns {HTMLElement[]}
  */
 export function diskUsage(parts = {}) {

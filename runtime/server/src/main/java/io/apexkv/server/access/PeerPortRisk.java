@@ -8,7 +8,7 @@ public enum PeerPortRisk {
   NONE(""),
   BYPASS(
       "etcd's authentication is enabled, but anonymous clients can still read and write everything"
-          + " at the peer port. To close it, run 'etcdctl auth enable' again at level 4. Only peer"
+          + " at the peer port. To close it, run 'etcdctl auth enable' again. Only peer"
           + " TLS stops a forged peer; see docs/reference/as-etcd.md"),
   FORGED_PEER(
       "the peer port refuses anonymous clients, but without peer TLS whoever reaches it can pose as"

@@ -2,7 +2,6 @@ package io.apexkv.server.migration;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.superblock.SuperblockFile;
-import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupHeader;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
@@ -72,12 +71,6 @@ public final class Migration {
   /** Whether a superblock is one of disk format 1. */
   public static boolean isOld(SuperblockFile superblock) {
     return superblock.newest() == null && superblock.otherVersion() == V1Superblock.VERSION;
-  }
-
-  /** Whether a backup is the result of a migration. No running cluster is without log time. */
-  public static boolean wrote(BackupFile backup) {
-    return backup.snapshots().stream()
-        .allMatch(snapshot -> snapshot.logTimeMillis() == GroupSnapshotWriter.NO_LOG_TIME);
   }
 
   /** Reads every byte of an old directory, and says what is damaged; null if nothing is. */

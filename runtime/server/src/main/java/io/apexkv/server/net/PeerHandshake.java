@@ -21,8 +21,7 @@ import javax.crypto.SecretKey;
  * challenge and its {@link HandshakeClaim}. Then each sends PROOF: a MAC of both HELLOs with each
  * of its keys.
  *
- * <p>Older releases send HELLO without challenge or claim, and no PROOF. The frames after the
- * handshake have no MAC.
+ * <p>The frames after the handshake have no MAC.
  */
 final class PeerHandshake {
 
@@ -34,17 +33,14 @@ final class PeerHandshake {
 
   private final ClusterId cluster;
   private final ClusterKeys keys;
-  private final @Nullable HandshakeClaim own;
+  private final HandshakeClaim own;
   private final Crc crc = new Crc();
 
   private byte[] sent = {};
   private byte[] received = {};
   private @Nullable HandshakeClaim other;
 
-  /**
-   * @param own null for a kernel that makes no claims
-   */
-  PeerHandshake(ClusterId cluster, ClusterKeys keys, @Nullable HandshakeClaim own) {
+  PeerHandshake(ClusterId cluster, ClusterKeys keys, HandshakeClaim own) {
     this.cluster = cluster;
     this.keys = keys;
     this.own = own;
@@ -52,16 +48,14 @@ final class PeerHandshake {
 
   /** Builds this side's HELLO. */
   ByteBuffer hello(int node, int peer, long bootId, Layout layout) {
-    byte[] claim = own == null ? new byte[0] : own.encode();
-    sent = new byte[own == null ? Hello.FRAME_BYTES : CLAIM + claim.length];
+    byte[] claim = own.encode();
+    sent = new byte[CLAIM + claim.length];
     ByteBuffer frame = ByteBuffer.wrap(sent);
     Hello.put(frame, 0, cluster, node, peer, bootId, layout, crc);
-    if (own != null) {
-      byte[] challenge = new byte[CHALLENGE_BYTES];
-      RANDOM.nextBytes(challenge);
-      frame.put(Hello.FRAME_BYTES, challenge).put(CLAIM, claim);
-      PeerFrame.seal(frame, 0, sent.length, crc);
-    }
+    byte[] challenge = new byte[CHALLENGE_BYTES];
+    RANDOM.nextBytes(challenge);
+    frame.put(Hello.FRAME_BYTES, challenge).put(CLAIM, claim);
+    PeerFrame.seal(frame, 0, sent.length, crc);
     return frame;
   }
 
@@ -69,8 +63,7 @@ final class PeerHandshake {
   void take(ByteBuffer bytes, int offset, int length) {
     received = new byte[length];
     bytes.get(offset, received);
-    HandshakeClaim claim =
-        own == null ? null : HandshakeClaim.decode(bytes, offset + CLAIM, length - CLAIM);
+    HandshakeClaim claim = HandshakeClaim.decode(bytes, offset + CLAIM, length - CLAIM);
     other = claim != null && claim.node() == peer() && claim.bootId() == bootId() ? claim : null;
   }
 
@@ -84,20 +77,15 @@ final class PeerHandshake {
     return Hello.bootId(ByteBuffer.wrap(received), 0);
   }
 
-  /** The peer's claim; null before its HELLO, or from an older release. Otherwise PROOF follows. */
+  /** The peer's claim; null before its HELLO, or if that has no valid claim. */
   @Nullable
   HandshakeClaim claim() {
     return other;
   }
 
-  /** Whether this node knows that the cluster level excludes releases without claims. */
-  boolean needsClaim() {
-    return own != null && own.lineage() != 0;
-  }
-
   /** Why the two claims forbid a connection; empty if they do not. */
   String rejection() {
-    return own == null || other == null ? "" : own.rejectionReason(other);
+    return other == null ? "" : own.rejectionReason(other);
   }
 
   /** Builds this side's PROOF, after both HELLOs. */

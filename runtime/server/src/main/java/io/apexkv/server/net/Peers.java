@@ -142,7 +142,7 @@ final class Peers {
   }
 
   private PeerHandshake greeting(Inputs kernel) {
-    return new PeerHandshake(cluster, keys, kernel.claim());
+    return new PeerHandshake(cluster, keys, Objects.requireNonNull(kernel.claim()));
   }
 
   /** Our HELLO. */
@@ -192,19 +192,14 @@ final class Peers {
       return;
     }
     greeting.take(bytes, offset, length);
-    boolean isRelease = greeting.claim() == null;
-    if (isRelease && greeting.needsClaim()) {
-      refuseRelease(role, dialled, kernel, nowNanos);
+    if (greeting.claim() == null) {
+      refuseOldVersion(role, dialled, kernel, nowNanos);
       return;
     }
     if (dialled == null) {
       role.answer(transport.peerBuffers());
     }
-    if (isRelease) {
-      connect(role, dialled, kernel, nowNanos);
-    } else {
-      role.greet(greeting.proof(self));
-    }
+    role.greet(greeting.proof(self));
   }
 
   /** Both sides have sent PROOF, and come to the same result. So neither sends REFUSED. */
@@ -236,16 +231,19 @@ final class Peers {
     kernel.greeted(nowNanos, claim);
   }
 
-  /** A release that we have dialled gets no REFUSED: it would count that frame as its peer's. */
-  private void refuseRelease(PeerLink role, @Nullable Peer dialled, Inputs kernel, long nowNanos) {
+  /**
+   * An old version that we have dialled gets no REFUSED: it would count that frame as its peer's.
+   */
+  private void refuseOldVersion(
+      PeerLink role, @Nullable Peer dialled, Inputs kernel, long nowNanos) {
     int sender = role.greeting().peer();
     String sentence =
         "node "
             + sender
-            + " runs an older version of ApexKV than the cluster of node "
+            + " runs an older version of ApexKV than node "
             + self
-            + " allows. If it belongs to this cluster, start it with the version that the others"
-            + " run";
+            + " supports. If it belongs to this cluster, stop it, and start it with the version"
+            + " that the others run";
     if (dialled == null) {
       int length = new Refusal(Refusal.LEVEL, sentence).put(frame, 0, cluster, self, sender, crc);
       role.link().send(frame, 0, length);

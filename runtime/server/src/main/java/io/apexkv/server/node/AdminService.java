@@ -5,7 +5,6 @@ import io.apexkv.server.disk.Checkpoint;
 import io.apexkv.server.disk.FileDisk;
 import io.apexkv.server.meter.HistoryTraffic;
 import io.apexkv.server.meter.NodeMeters;
-import io.apexkv.server.protocol.RefoundGate;
 import io.apexkv.server.protocol.redis.EndpointRegistry;
 import io.apexkv.server.protocol.redis.NodeAdmin;
 import io.apexkv.server.tls.CertificateExpiry;
@@ -26,15 +25,12 @@ final class AdminService implements NodeAdmin {
   private final NodeMeters meters;
   private final EndpointRegistry endpoints = new EndpointRegistry();
 
-  private final RefoundGate gate;
-
   /** Checkpoints whose result was not polled yet. Concurrent requests share one checkpoint. */
   private final Map<Instant, Future<Path>> requested = new HashMap<>();
 
   private @Nullable Future<Path> latest;
 
-  AdminService(NodeSettings settings, FileDisk disk, NodeMeters meters, RefoundGate gate) {
-    this.gate = gate;
+  AdminService(NodeSettings settings, FileDisk disk, NodeMeters meters) {
     this.settings = settings;
     this.disk = disk;
     this.meters = meters;
@@ -58,11 +54,6 @@ final class AdminService implements NodeAdmin {
       latest = disk.runExclusively(() -> Checkpoint.create(settings.dataDirectory(), time));
     }
     return latest;
-  }
-
-  @Override
-  public void allowRefound() {
-    gate.open();
   }
 
   @Override

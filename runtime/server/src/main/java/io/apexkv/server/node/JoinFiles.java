@@ -101,11 +101,7 @@ public final class JoinFiles implements Closeable {
     FileWrites.syncDirectory(directory);
     Files.delete(directory.resolve(JOINING));
     FileWrites.syncDirectory(directory);
-  }
-
-  /** Gives the list of servers a second copy. For a join that has finished at level 2. */
-  public void copyServers() {
-    JoinedServers.repair(directory);
+    JoinedServers.repair(directory); // writes the copy
   }
 
   private static void write(Path file, String text) throws IOException {

@@ -13,9 +13,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
- * The file {@code servers}, which a server that joined the cluster needs to start. Older releases
- * read it, so it has no checksum. From level 2 on, {@code servers.copy} holds the same text with a
- * checksum, and takes precedence if intact.
+ * The file {@code servers}, which a server that joined the cluster needs to start. It has no
+ * checksum. {@code servers.copy} holds the same text with a checksum, and takes precedence if
+ * intact.
  */
 final class JoinedServers {
 

@@ -15,7 +15,6 @@ import io.apexkv.kernel.record.Recorder;
 import io.apexkv.kernel.record.Recording;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.disk.AsyncDisk;
@@ -36,7 +35,6 @@ import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.net.PeerLocations;
 import io.apexkv.server.net.ServerTransport;
 import io.apexkv.server.protocol.Protocols;
-import io.apexkv.server.protocol.RefoundGate;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,9 +47,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.MDC;
@@ -73,7 +69,6 @@ public final class Node {
   private final DiskCounters counters;
   private final NodeMeters meters;
   private final AuthState logins;
-  private final RefoundGate refoundGate;
   private final PeerLocations locations;
   private final ClientRoutes routes;
   private final AsyncDisk disk;
@@ -89,7 +84,6 @@ public final class Node {
       DiskCounters counters,
       NodeMeters meters,
       AuthState logins,
-      RefoundGate refoundGate,
       ServerTransport transport,
       AsyncDisk disk,
       EventLoop loop,
@@ -102,7 +96,6 @@ public final class Node {
     this.counters = counters;
     this.meters = meters;
     this.logins = logins;
-    this.refoundGate = refoundGate;
     this.locations = transport.locations();
     this.routes = transport.routes();
     this.disk = disk;
@@ -262,7 +255,7 @@ public final class Node {
     protocols.serveRedis(
         settings.redisAtomicity(),
         new RedisInfoSupplier(settings, bounds, core, meters, logins, clock),
-        new AdminService(settings, files, meters, protocols.refoundGate()));
+        new AdminService(settings, files, meters));
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered = new MeteredInputs(kernel, meters, setup.memory()::takenBytes);
     transport.startPulse(config.timing(), clock::nowNanos, "pulse-" + config.node());
@@ -270,18 +263,7 @@ public final class Node {
         new EventLoop(metered, host, transport, disk, clock, config.timing(), drainNanos);
     loop.tell(new FreeSpaceMonitor(directory.path(), threadName + "-room"));
     return new Node(
-        gossip,
-        bounds,
-        directory,
-        counters,
-        meters,
-        logins,
-        protocols.refoundGate(),
-        transport,
-        disk,
-        loop,
-        file,
-        recorder);
+        gossip, bounds, directory, counters, meters, logins, transport, disk, loop, file, recorder);
   }
 
   private static Layout layout(Config config) {
@@ -434,9 +416,7 @@ public final class Node {
 
   /** Runs the node on this thread until it is stopped or halts. */
   public Ending run() {
-    if (FeatureGate.DISK_FORMAT_5.isOpenAt(directory.superblock().level())) {
-      JoinedServers.repair(directory.path());
-    }
+    JoinedServers.repair(directory.path());
     MDC.put("node", Integer.toString(settings.node())); // in every line that this thread logs
     if (directory.mode().isFallback()) {
       LOG.atWarn()
@@ -492,11 +472,6 @@ public final class Node {
   /** Before {@link #run}: the time that this node was down shall not count for times to live. */
   public void skipDowntime() {
     loop.skipDowntime();
-  }
-
-  /** Before {@link #run}: see {@link RefoundGate#setAsideWith}. */
-  public void setAsideWith(Supplier<Future<?>> start) {
-    refoundGate.setAsideWith(start);
   }
 
   /** Asks for a clean stop; from any thread. */

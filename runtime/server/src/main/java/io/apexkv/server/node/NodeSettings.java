@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * @param record where to record, or null
  * @param recordBytes the longest recording
  * @param keys what seals its gossip
- * @param compatibility what it does for the programs of earlier releases
+ * @param compatibility its cap on the cluster's level
  * @param redisAtomicity what its Redis port does with keys of several partitions
  * @param tls whom it lets in, and how
  * @param spilling when keys leave its memory
@@ -135,7 +135,7 @@ public record NodeSettings(
     return but(copy -> copy.keys = others);
   }
 
-  /** The same with other help for the programs of earlier releases. */
+  /** The same with another cap on the cluster's level. */
   public NodeSettings withCompatibility(Compatibility other) {
     return but(copy -> copy.compatibility = other);
   }

@@ -5,7 +5,6 @@ import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.node.Kernel;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.meter.NodeMeters;
@@ -16,9 +15,6 @@ import java.util.function.Supplier;
 
 /** Supplies the node's status to the Redis port. Runs on the event loop; only reads the kernel. */
 final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
-
-  /** A node without a cluster map after this uptime is not part of a bootstrapping cluster. */
-  private static final long BOOTSTRAP_SECONDS = 30;
 
   /** How long commands wait for a current map. Group 0 may lack a quorum for much longer. */
   private static final long POLICY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -67,13 +63,11 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
       balancesLeaders = map.partitions().size() > 1 || !map.isAsFounded();
     }
     long upSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos() - startedNanos);
-    boolean mayRise = FeatureGate.LONG_TRANSACTIONS.isOpenAt(settings.compatibility().heldLevel());
     return new RedisNodeInfo(
         settings.node(),
         settings.port(),
         map.level(),
         balancesLeaders,
-        mayRise && kernel.mapVersion() == 0 && upSeconds < BOOTSTRAP_SECONDS,
         map.policy().crossPartitionTransactions(),
         awaitsPolicy(),
         kernel.state() == NodeState.RECOVERING,

@@ -7,7 +7,7 @@ import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ public final class LostGroups {
               || (older != null && log.termAt(older.index()) == older.term())) {
             return;
           }
-          if (FeatureGate.SELF_REPAIR.isOpenAt(superblock.level())) {
+          if (superblock.level() >= ClusterLevel.TWO) {
             lost.add(group);
           } else {
             refusal = snapshot.problem();

@@ -20,9 +20,8 @@ final class LoginCodec implements Codec {
   private static final int COMMAND_AT = 4;
   private static final ByteBuffer MEMBER_LOGIN = ByteBuffer.wrap(ClientFrame.memberAnnouncement());
 
-  private final Codec inner;
+  private final BinaryCodec inner;
   private final int node;
-  private final RefoundGate.Entrance refound;
 
   /** The pending login of the AUTH frame at the head of the input. */
   private AuthContext.@Nullable Attempt attempt;
@@ -30,17 +29,13 @@ final class LoginCodec implements Codec {
   /**
    * @param node the sender of its answers
    */
-  LoginCodec(Codec inner, int node, RefoundGate gate) {
-    refound = gate.new Entrance();
-    this.inner = inner;
+  LoginCodec(int node) {
+    inner = new BinaryCodec(node);
     this.node = node;
   }
 
   @Override
   public boolean next(Received in, RequestSink to) {
-    if (inner.isInCommand()) {
-      return inner.next(in, to);
-    }
     int command = in.size() > COMMAND_AT ? in.byteAt(COMMAND_AT) : ClientCommand.PING;
     if (command == ClientCommand.AUTH) {
       return logIn(in, to);
@@ -55,7 +50,7 @@ final class LoginCodec implements Codec {
       to.refuse(ErrorWord.REFUSED, AuthContext.NEEDS_LOGIN);
       return false;
     }
-    return refound.admits(command, in, to) && inner.next(in, to);
+    return inner.next(in, to);
   }
 
   private static boolean isMemberLogin(Received in) {
@@ -109,16 +104,6 @@ final class LoginCodec implements Codec {
     byte[] bytes = new byte[length];
     frame.get(bytes);
     return new String(bytes, StandardCharsets.UTF_8);
-  }
-
-  @Override
-  public boolean isInCommand() {
-    return inner.isInCommand();
-  }
-
-  @Override
-  public boolean isWaiting() {
-    return inner.isWaiting();
   }
 
   @Override

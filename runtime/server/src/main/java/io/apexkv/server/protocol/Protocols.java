@@ -22,10 +22,9 @@ public final class Protocols {
   private final LongSupplier wallMillis;
 
   private RedisAtomicity atomicity = RedisAtomicity.WHOLE;
-  private Supplier<RedisNodeInfo> facts = () -> RedisNodeInfo.atLevel(0);
+  private Supplier<RedisNodeInfo> facts = () -> RedisNodeInfo.NONE;
   private @Nullable NodeAdmin admin;
   private Runnable onRedisSplit = () -> {};
-  private final RefoundGate refoundGate = new RefoundGate(System::nanoTime);
 
   /** Made for the first client that needs it. */
   private @Nullable RedisPort redis;
@@ -38,11 +37,6 @@ public final class Protocols {
     this.node = node;
     this.placement = placement;
     this.wallMillis = wallMillis;
-  }
-
-  /** The gate that all binary connections share. */
-  public RefoundGate refoundGate() {
-    return refoundGate;
   }
 
   /** Tells the Redis port its setting and its node, before the first connection. */
@@ -66,7 +60,7 @@ public final class Protocols {
    */
   public @Nullable Codec codec(int firstByte) {
     if (firstByte == BinaryCodec.FIRST_BYTE) {
-      return new LoginCodec(new BinaryCodec(node), node, refoundGate);
+      return new LoginCodec(node);
     }
     if (!RedisCodec.beginsWith(firstByte)) {
       return null;

@@ -189,6 +189,7 @@ class PeerConnectionsTest {
       for (int id = 10; joined.size() < ClusterMap.MAX_PEERS - 1; id++) { // node 3 is expected
         joined.add(greetAsJoined(id));
         joined.getLast().readHello();
+        node.kernel.await("up " + id + " boot 1");
       }
       try (RawPeer tooMany = greetAsJoined(99)) {
         assertTrue(tooMany.readRefusal().sentence().contains("no room"));
@@ -292,6 +293,18 @@ class PeerConnectionsTest {
       other.readHello();
       other.sayHelloWith(new Layout(32, new int[] {1, 2, 3}), 3, 2);
       assertRefused(other, Refusal.LAYOUT, "greeted with 32");
+    }
+  }
+
+  @Test
+  void aHelloWithoutAClaimIsRefusedInBothDirections() throws Exception {
+    try (RawPeer first = RawPeer.dial(node.port);
+        RawPeer other = acceptThird()) {
+      other.readHello();
+      other.sayHelloWithoutClaim(3, 2);
+      assertTrue(other.ends());
+      first.sayHelloWithoutClaim(1, 2);
+      assertRefused(first, Refusal.LEVEL, "runs an older version");
     }
   }
 

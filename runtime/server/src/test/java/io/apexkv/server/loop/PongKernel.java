@@ -3,12 +3,14 @@ package io.apexkv.server.loop;
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.server.net.TestHandshake;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -36,6 +38,7 @@ final class PongKernel implements Inputs {
   private final ArrayDeque<Asked> unanswered = new ArrayDeque<>();
   private final ByteBuffer answer = ByteBuffer.allocate(ClientFrame.HEADER_BYTES);
   private @Nullable Host host;
+  private int node;
   private boolean draining;
   private @Nullable Consumer<Host> recurring;
   private long now;
@@ -59,7 +62,8 @@ final class PongKernel implements Inputs {
   /** It asks the host to deliver no requests while this is set. */
   volatile boolean refusing;
 
-  void on(Host itsHost) {
+  void on(Host itsHost, int itsNode) {
+    node = itsNode;
     host = itsHost;
   }
 
@@ -228,5 +232,10 @@ final class PongKernel implements Inputs {
   @Override
   public long bootId() {
     return boot << 40;
+  }
+
+  @Override
+  public HandshakeClaim claim() {
+    return TestHandshake.claim(node, bootId());
   }
 }

@@ -8,6 +8,7 @@ import io.apexkv.kernel.wire.Hello;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.Refusal;
+import io.apexkv.server.net.TestHandshake;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +27,11 @@ final class RawPeer implements AutoCloseable {
   private final DataInputStream in;
   private final Crc crc = new Crc();
 
+  /** Null before this side's HELLO. */
+  private @Nullable TestHandshake handshake;
+
+  private @Nullable ByteBuffer otherHello;
+
   RawPeer(Socket socket) throws IOException {
     this.socket = socket;
     socket.setSoTimeout(20_000);
@@ -39,10 +45,18 @@ final class RawPeer implements AutoCloseable {
 
   void sayHello(ClusterId cluster, int node, int peer, long boot) throws IOException {
     send(hello(cluster, node, peer, boot));
+    proveIfDue();
   }
 
   void sayHelloWith(Layout layout, int node, int peer) throws IOException {
     send(hello(ToyNode.CLUSTER, node, peer, 1, layout));
+    proveIfDue();
+  }
+
+  private void proveIfDue() throws IOException {
+    if (handshake != null && otherHello != null) {
+      send(handshake.proof(otherHello));
+    }
   }
 
   byte[] hello(ClusterId cluster, int node, int peer, long boot) {
@@ -50,16 +64,22 @@ final class RawPeer implements AutoCloseable {
   }
 
   private byte[] hello(ClusterId cluster, int node, int peer, long boot, Layout layout) {
-    byte[] bytes = new byte[Hello.FRAME_BYTES];
-    Hello.put(ByteBuffer.wrap(bytes), 0, cluster, node, peer, boot << 40, layout, crc);
-    return bytes;
+    handshake = new TestHandshake(cluster, node, boot << 40);
+    return handshake.hello(peer, layout);
   }
 
   /** A HELLO of a later version, intact otherwise. */
   void sayHelloInVersion(int version, int node, int peer) throws IOException {
     byte[] bytes = hello(ToyNode.CLUSTER, node, peer, 1);
     bytes[8] = (byte) version;
-    PeerFrame.seal(ByteBuffer.wrap(bytes), 0, Hello.FRAME_BYTES, crc);
+    PeerFrame.seal(ByteBuffer.wrap(bytes), 0, bytes.length, crc);
+    send(bytes);
+  }
+
+  /** The HELLO of version 0.1.0, which has no claim. */
+  void sayHelloWithoutClaim(int node, int peer) throws IOException {
+    byte[] bytes = new byte[Hello.FRAME_BYTES];
+    Hello.put(ByteBuffer.wrap(bytes), 0, ToyNode.CLUSTER, node, peer, 1L << 40, LAYOUT, crc);
     send(bytes);
   }
 
@@ -75,7 +95,7 @@ final class RawPeer implements AutoCloseable {
     socket.getOutputStream().write(bytes);
   }
 
-  /** The next whole frame, or null if the connection ended neatly. */
+  /** The next whole frame other than PROOF, or null if the connection ended neatly. */
   @Nullable
   ByteBuffer read() throws IOException {
     byte[] length = in.readNBytes(4);
@@ -84,7 +104,8 @@ final class RawPeer implements AutoCloseable {
     }
     byte[] frame = Arrays.copyOf(length, ByteBuffer.wrap(length).getInt());
     in.readFully(frame, 4, frame.length - 4);
-    return ByteBuffer.wrap(frame);
+    ByteBuffer whole = ByteBuffer.wrap(frame);
+    return PeerFrame.kind(whole, 0) == PeerFrame.PROOF ? read() : whole;
   }
 
   /** Reads the HELLO of the other side; answers its boot counter. */
@@ -93,6 +114,8 @@ final class RawPeer implements AutoCloseable {
     if (frame == null || !Hello.isHello(frame, 0, frame.capacity(), crc)) {
       throw new IOException("expected HELLO, got " + frame);
     }
+    otherHello = frame;
+    proveIfDue();
     return BootId.counter(Hello.bootId(frame, 0));
   }
 
@@ -107,13 +130,13 @@ final class RawPeer implements AutoCloseable {
 
   /** True if nothing comes any more, neatly. */
   boolean ends() throws IOException {
-    return in.read() < 0;
+    return read() == null;
   }
 
   /** True if nothing comes any more; the other side did not care to read everything. */
   boolean endsOrIsReset() throws IOException {
     try {
-      return in.read() < 0;
+      return ends();
     } catch (SocketException reset) {
       return true;
     }

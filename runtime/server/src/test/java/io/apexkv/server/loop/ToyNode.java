@@ -86,7 +86,7 @@ final class ToyNode implements AutoCloseable {
     RuntimeHost host =
         new RuntimeHost(
             transport, disk, (event, group, first, second) -> {}, new NodeMeters(System::nanoTime));
-    kernel.on(host);
+    kernel.on(host, node);
     if (clock.equals(Clock.SYSTEM)) { // the clocks of tests are for one thread
       transport.startPulse(TIMING, clock::nowNanos, "pulse-" + node);
     }

@@ -134,7 +134,6 @@ class MigrationTest {
               history.addAll(List.of(Items.created(buffer, at), Items.changed(buffer, at))));
       assertEquals(List.of(1L, 3L), history);
       assertEquals(List.of(3L, 3L), backup.snapshots().stream().map(it -> it.index()).toList());
-      assertTrue(Migration.wrote(backup));
     }
   }
 

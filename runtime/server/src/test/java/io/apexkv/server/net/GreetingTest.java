@@ -2,7 +2,6 @@ package io.apexkv.server.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
@@ -77,13 +76,5 @@ class GreetingTest {
     assertFalse(accepts(second, earlier));
     sayHello(first, second);
     assertFalse(accepts(first, earlier));
-  }
-
-  @Test
-  void aReleaseClaimsNothing() {
-    PeerHandshake first = side(1, OLD);
-    sayHello(first, new PeerHandshake(CLUSTER, ClusterKeys.NONE, null));
-    assertNull(first.claim());
-    assertTrue(first.needsClaim());
   }
 }

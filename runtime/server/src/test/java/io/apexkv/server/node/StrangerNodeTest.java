@@ -4,21 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Member;
-import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.wire.Hello;
-import io.apexkv.kernel.wire.Layout;
-import io.apexkv.kernel.wire.Refusal;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.net.ClusterKeys;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
@@ -54,20 +46,6 @@ class StrangerNodeTest {
     }
   }
 
-  /** What node 2 answers to the HELLO of a released node 1. */
-  private static Refusal greetAsRelease(int port) throws IOException {
-    ByteBuffer hello = ByteBuffer.allocate(Hello.FRAME_BYTES);
-    Layout layout = new Layout(1, new int[] {1, 2, 3});
-    Hello.put(hello, 0, RunningNode.CLUSTER, 1, 2, 9L << 40, layout, new Crc());
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(30_000);
-      socket.getOutputStream().write(hello.array());
-      byte[] answer = socket.getInputStream().readAllBytes();
-      return Objects.requireNonNull(
-          Refusal.read(ByteBuffer.wrap(answer), 0, answer.length, new Crc()));
-    }
-  }
-
   @Test
   void strangersAreRefusedAndAnOlderCopyIsStopped() throws Exception {
     List<Member> members = RunningNode.members(3);
@@ -79,7 +57,6 @@ class StrangerNodeTest {
       try (RunningNode _ = RunningNode.start(second);
           KeyValueClient client = KeyValueClient.await(first.port())) {
         await("second", found -> found.lineage() != 0);
-        assertEquals(Refusal.LEVEL, greetAsRelease(second.port()).code());
         client.put("k", "v");
       }
       assertEquals(0, await("first", _ -> true).voters().get(2).heardBootId());

@@ -128,8 +128,7 @@ class DirectoryCheckTest {
   }
 
   @Test
-  void atLevel2ALostSnapshotStopsOnlyItsGroup() throws Exception {
-    UsedDirectory.raiseLevel(directory);
+  void aLostSnapshotStopsOnlyItsGroup() throws Exception {
     FileId newest = UsedDirectory.newestSnapshot(directory);
     flip(new FileId(FileId.Kind.SNAPSHOT, newest.id() ^ 1), 200_000);
     for (long offset : new long[] {200_000, 20}) {
@@ -167,7 +166,6 @@ class DirectoryCheckTest {
 
   @Test
   void bothFilesAreNamedIfTheSuperblockHasNoIntactCopy() throws Exception {
-    UsedDirectory.raiseLevel(directory);
     for (FileId file : Superblock.FILES) {
       flip(file, 40);
       flip(file, Superblock.SLOT_BYTES + 40);

@@ -1,6 +1,5 @@
 package io.apexkv.server.offline;
 
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.store.superblock.LogFiles;
@@ -29,14 +28,12 @@ public final class UsedDirectory {
 
   private UsedDirectory() {}
 
-  /** Runs a node until its directory has all kinds of files. At level 0 they are all of group 1. */
+  /** Runs a node until its directory has all kinds of files. */
   public static void make(Path directory) throws Exception {
     NodeSettings usual = RunningNode.formatted(directory, 1, RunningNode.members(1), 1);
     NodeSettings settings =
-        usual
-            .withLimits(
-                RunningNode.LIMITS.but().keptLogBytes(4 << 20).build(), Timing.DEFAULT, 256L << 20)
-            .withCompatibility(new Compatibility(0));
+        usual.withLimits(
+            RunningNode.LIMITS.but().keptLogBytes(4 << 20).build(), Timing.DEFAULT, 256L << 20);
     try (RunningNode node = RunningNode.start(settings);
         KeyValueClient client = KeyValueClient.await(usual.port())) {
       for (int i = 0; !hasAllFiles(directory); i++) {
@@ -46,25 +43,6 @@ public final class UsedDirectory {
       for (int i = 0; i < KEYS; i++) {
         client.put("key-0", 1);
       }
-    }
-  }
-
-  /** Runs the node of such a directory until it is at level 2. */
-  static void raiseLevel(Path directory) throws Exception {
-    while (!isAtLevel2(directory)) {
-      NodeSettings settings =
-          RunningNode.settings(1, RunningNode.members(1), directory)
-              .withLimits(RunningNode.LIMITS, Timing.DEFAULT, 256L << 20);
-      try (RunningNode node = RunningNode.start(settings);
-          KeyValueClient client = KeyValueClient.await(settings.port())) {
-        client.put("key-0", 1);
-      }
-    }
-  }
-
-  private static boolean isAtLevel2(Path directory) throws Exception {
-    try (StoppedFiles files = StoppedFiles.open(directory)) {
-      return Objects.requireNonNull(files.superblock().newest()).has(Superblock.AT_LEVEL_2);
     }
   }
 

@@ -22,7 +22,7 @@ final class AdminCommands {
 
   /** The permission that a subcommand needs. Every etcd endpoint has BACKUP. */
   static Permission permission(RedisWords words) {
-    if (words.is(1, "CHECKPOINT") || words.is(1, "MEMBER") || words.is(1, "ALLOW-REFOUND")) {
+    if (words.is(1, "CHECKPOINT") || words.is(1, "MEMBER")) {
       return Permission.ADMIN;
     }
     return words.is(1, "ENDPOINT") ? Permission.BACKUP : Permission.MONITOR;
@@ -47,15 +47,10 @@ final class AdminCommands {
       talk.sink().administers("APEXKV CHECKPOINT");
       byte[] path = checkpoint(words.number(2), admin).getBytes(UTF_8);
       port.out.bulk(ByteBuffer.wrap(path), 0, path.length);
-    } else if (LocalCommands.isSubcommand(words, "ALLOW-REFOUND", 2)) {
-      talk.sink().administers("APEXKV ALLOW-REFOUND");
-      admin.allowRefound();
-      port.out.ok();
     } else {
       LocalCommands.help(
           words,
           port.out,
-          "ALLOW-REFOUND",
           "CERTIFICATES",
           "CHECKPOINT <unix-seconds>",
           "ENDPOINT <name> <certificates>",

@@ -7,7 +7,6 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.ReadStep;
 import io.apexkv.server.protocol.redis.ClausePlan.Clause;
@@ -36,14 +35,13 @@ final class GroupRequest implements Errand {
   private final long group;
   private final List<Clause> clauses;
   private final boolean isOptional;
-  private final ClusterLevelWait levelWait;
   private final long bytes;
   private final boolean isRead;
+  private final boolean omitsValues;
   private final long retryDeadlineMillis;
   private boolean shouldBackOff;
   private boolean isLong;
   private boolean isLongRead;
-  private boolean omitsValues;
   private int attempts;
   private @Nullable LongTxnRequest longRequest;
   private @Nullable ByteBuffer results;
@@ -61,31 +59,26 @@ final class GroupRequest implements Errand {
     this.group = group;
     this.clauses = clauses;
     this.isOptional = isOptional;
-    levelWait = new ClusterLevelWait(conversation);
     retryDeadlineMillis = conversation.port.wallMillis.getAsLong() + RETRY_MILLIS;
     bytes = bytesOf(clauses);
-    omitsValues =
-        clauses.stream().anyMatch(clause -> clause.wantsLength)
-            && FeatureGate.LENGTH_READS.isOpenAt(conversation.port.facts().level());
+    omitsValues = clauses.stream().anyMatch(clause -> clause.wantsLength);
     if (bytes > LongTxn.MAX_CLAUSES_BYTES) {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");
     }
     isRead = clauses.stream().allMatch(clause -> clause.kind.isRead());
-    isLongRead = group == SEVERAL_GROUPS && fitsLongRead(conversation.port, clauses);
+    isLongRead = group == SEVERAL_GROUPS && fitsLongRead(clauses);
     isLong = (clauses.size() > Clauses.MOST && !isRead) || bytes > RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
   /** Whether clauses are within the limits of a cross-partition request. */
-  static boolean fitsAcross(RedisPort port, List<Clause> clauses) {
+  static boolean fitsAcross(List<Clause> clauses) {
     return (clauses.size() <= Clauses.MOST && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES)
-        || fitsLongRead(port, clauses);
+        || fitsLongRead(clauses);
   }
 
-  private static boolean fitsLongRead(RedisPort port, List<Clause> clauses) {
-    return FeatureGate.CROSS_PARTITION_READS.isOpenAt(port.facts().level())
-        && clauses.size() <= ReadStep.MAX_CLAUSES
-        && fitsReadTxn(clauses);
+  private static boolean fitsLongRead(List<Clause> clauses) {
+    return clauses.size() <= ReadStep.MAX_CLAUSES && fitsReadTxn(clauses);
   }
 
   /** Whether clauses only read, and fit into one frame. */
@@ -117,12 +110,7 @@ final class GroupRequest implements Errand {
       ask();
     } else if (longRequest != null) {
       return longRequest.step();
-    } else if (!levelWait.mustWait()) {
-      if (!levelWait.hasHiddenKeys()) {
-        throw RedisError.failed(
-            "TOO_LARGE: one atomic step has at most 64 comparisons and operations, and 1 MiB, until"
-                + " the cluster is at level 2; split it, or upgrade all servers");
-      }
+    } else {
       longRequest = new LongTxnRequest(conversation, group, clauses, (int) bytes, isOptional);
     }
     return true;
@@ -138,7 +126,7 @@ final class GroupRequest implements Errand {
       int command = isReadTxn() ? ClientCommand.READ_TXN : ClientCommand.TXN;
       frame.begin(isLongRead ? ClientCommand.LONG_READ : command);
       for (Clause clause : clauses) {
-        if ((omitsValues && clause.wantsLength) || (isLongRead && clause.wantsPresence)) {
+        if (clause.wantsLength || (isLongRead && clause.wantsPresence)) {
           frame.putLength(clause);
         } else {
           frame.put(clause);
@@ -163,10 +151,6 @@ final class GroupRequest implements Errand {
       isLong = true;
     } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongRead()) {
       isLongRead = true;
-    } else if (answer.isError(ErrorWord.UNSUPPORTED) && omitsValues) {
-      omitsValues = false; // the leader has not learned of level 3 yet
-    } else if (answer.isError(ErrorWord.UNSUPPORTED) && isReadTxn() && !isLongRead) {
-      isLong = true; // the leader runs an older release
     } else if ((attempts < ATTEMPTS || isLongRead) && mayRetry(answer)) {
       shouldBackOff = isCrossPartition() || isLongRead;
     } else {
@@ -189,7 +173,7 @@ final class GroupRequest implements Errand {
   private boolean mayFitLongRead() {
     return !isLongRead
         && conversation.port.facts().crossPartitionTransactions()
-        && fitsLongRead(conversation.port, clauses);
+        && fitsLongRead(clauses);
   }
 
   private boolean mayRetry(AnswerReader answer) {
@@ -219,7 +203,7 @@ final class GroupRequest implements Errand {
   /** An optional request gets no padding for long results, and only values need that. */
   private boolean mayFitLongTxn() {
     boolean mayFit = !isOptional || (isReadTxn() && clauses.getFirst().kind != ClauseKind.GET);
-    return clauses.size() > 1 && mayFit && !isCrossPartition() && conversation.port.hasHiddenKeys();
+    return clauses.size() > 1 && mayFit && !isCrossPartition();
   }
 
   List<Clause> clauses() {

@@ -55,16 +55,6 @@ final class KeyWalk {
     return talk.sink().badge().principal(true).user();
   }
 
-  int partition() {
-    return partition;
-  }
-
-  /** Counts the keys of the next partition as seen, without reading them. */
-  void skipPartition(long keys) {
-    seenKeys += keys;
-    partition++;
-  }
-
   boolean hasEnded() {
     return partition >= (talk.isInQuorumKeyspace() ? 1 : talk.port.placement.partitions());
   }

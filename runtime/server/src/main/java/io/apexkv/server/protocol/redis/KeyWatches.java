@@ -13,8 +13,8 @@ import java.util.List;
  * These are each key's version, and the version of a hidden {@linkplain HiddenKeys#MARK marker
  * key}, which this class sets. Connections that watch the same key share its marker.
  *
- * <p>A key gets no marker below level 2, or if memory or disk is full. In the second case it counts
- * as modified, since its version alone is not conclusive.
+ * <p>A key gets no marker if memory or disk is full. It then counts as modified, since its version
+ * alone is not conclusive.
  */
 final class KeyWatches implements Errand {
 
@@ -28,19 +28,17 @@ final class KeyWatches implements Errand {
    * @param key holds the key as its only argument
    * @param version 0 if the key was absent
    * @param millis the key's TTL; below 1 if it had none
-   * @param mark holds the marker key as its only argument; null if there is no marker
-   * @param lacksSpace whether the marker could not be stored for lack of space
+   * @param mark holds the marker key as its only argument; null if there was no space for it
    */
   record Watched(
-      RedisWords key,
-      long version,
-      long millis,
-      @Nullable RedisWords mark,
-      long markVersion,
-      boolean lacksSpace) {}
+      RedisWords key, long version, long millis, @Nullable RedisWords mark, long markVersion) {
+
+    boolean lacksSpace() {
+      return mark == null;
+    }
+  }
 
   private final Conversation conversation;
-  private final ClusterLevelWait levelWait;
   private final ArrayDeque<RedisWords> unsent;
   private final ArrayDeque<RedisWords> inFlight = new ArrayDeque<>();
   private final List<RedisWords> refused = new ArrayList<>();
@@ -52,15 +50,11 @@ final class KeyWatches implements Errand {
    */
   KeyWatches(Conversation conversation, List<RedisWords> keys) {
     this.conversation = conversation;
-    levelWait = new ClusterLevelWait(conversation);
     unsent = new ArrayDeque<>(keys);
   }
 
   @Override
   public boolean step() {
-    if (levelWait.mustWait()) {
-      return true;
-    }
     if (!unsent.isEmpty()) {
       ask(unsent.removeFirst());
       return true;
@@ -76,7 +70,7 @@ final class KeyWatches implements Errand {
   }
 
   private boolean setsMarks() {
-    return levelWait.hasHiddenKeys() && round < ROUNDS;
+    return round < ROUNDS;
   }
 
   private RedisWords markOf(RedisWords key) {
@@ -120,8 +114,8 @@ final class KeyWatches implements Errand {
     long version = answer.isFound() ? answer.version() : 0;
     long millis = answer.isFound() ? answer.number() : 0;
     return answer.next()
-        ? new Watched(key, version, millis, markOf(key), answer.version(), /* lacksSpace= */ false)
-        : new Watched(key, version, millis, null, 0, /* lacksSpace= */ levelWait.hasHiddenKeys());
+        ? new Watched(key, version, millis, markOf(key), answer.version())
+        : new Watched(key, version, millis, null, 0);
   }
 
   boolean isDone() {

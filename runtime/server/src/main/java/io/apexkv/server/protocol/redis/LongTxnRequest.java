@@ -202,7 +202,7 @@ final class LongTxnRequest implements Errand {
 
   /** Handles an error response. Storing and fetching a part are idempotent. */
   private void refused(AnswerReader answer) {
-    boolean isBusy = answer.isError(ErrorWord.BUSY) || answer.isError(ErrorWord.UNSUPPORTED);
+    boolean isBusy = answer.isError(ErrorWord.BUSY);
     boolean mayRepeat =
         isBusy
             || phase == Phase.FETCHING

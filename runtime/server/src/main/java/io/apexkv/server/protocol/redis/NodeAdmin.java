@@ -17,9 +17,6 @@ public interface NodeAdmin {
   /** Starts or polls the checkpoint named after this time. Returns its path once it is durable. */
   Optional<Path> checkpoint(Instant time) throws IOException;
 
-  /** Opens the {@code RefoundGate}: the caller has taken care of the corrupt servers' files. */
-  void allowRefound();
-
   /** The certificates on which clients depend. */
   List<CertificateExpiry> certificates();
 

@@ -6,6 +6,9 @@ package io.apexkv.server.protocol.redis;
  */
 final class PolicyWait {
 
+  /** About four seconds, as long as a request waits for a leader. */
+  private static final int MAX_POLLS = 800;
+
   private final Conversation conversation;
   private boolean isOver;
   private boolean isEnabled;
@@ -25,7 +28,7 @@ final class PolicyWait {
       RedisNodeInfo facts = conversation.port.facts();
       isEnabled = facts.crossPartitionTransactions();
       isOver = isEnabled || !facts.awaitsPolicy();
-      if (!isOver && (++polls > ClusterLevelWait.MAX_POLLS || !conversation.sink().nap())) {
+      if (!isOver && (++polls > MAX_POLLS || !conversation.sink().nap())) {
         throw RedisError.failed("NO_LEADER: this node still reads the cluster's map; try again");
       }
     }

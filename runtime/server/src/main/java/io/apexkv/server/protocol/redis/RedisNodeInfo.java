@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol.redis;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.server.access.PeerPortRisk;
 import java.util.List;
 
@@ -8,7 +9,6 @@ import java.util.List;
  *
  * @param level the cluster level in this node's map
  * @param balancesLeaders whether the node transfers partitions to their planned leaders
- * @param awaitsLevel whether the node has just started, and expects a map with a higher level
  * @param crossPartitionTransactions whether the policy in this node's map allows them
  * @param awaitsPolicy whether the node has just started, and its map may be outdated
  * @param isLoading whether the node is still replaying its log
@@ -23,7 +23,6 @@ public record RedisNodeInfo(
     int port,
     int level,
     boolean balancesLeaders,
-    boolean awaitsLevel,
     boolean crossPartitionTransactions,
     boolean awaitsPolicy,
     boolean isLoading,
@@ -40,28 +39,26 @@ public record RedisNodeInfo(
     String etcdKeyspace,
     PeerPortRisk peerPortRisk) {
 
-  /** A placeholder at this level, for a port without a node. */
-  public static RedisNodeInfo atLevel(int level) {
-    return new RedisNodeInfo(
-        0,
-        0,
-        level,
-        false,
-        false,
-        false,
-        false,
-        false,
-        true,
-        false,
-        false,
-        false,
-        0,
-        0,
-        0,
-        0,
-        0,
-        List.of(),
-        "",
-        PeerPortRisk.NONE);
-  }
+  /** A placeholder for a port without a node. */
+  public static final RedisNodeInfo NONE =
+      new RedisNodeInfo(
+          0,
+          0,
+          Compatibility.PROGRAM_LEVEL,
+          false,
+          false,
+          false,
+          false,
+          true,
+          false,
+          false,
+          false,
+          0,
+          0,
+          0,
+          0,
+          0,
+          List.of(),
+          "",
+          PeerPortRisk.NONE);
 }

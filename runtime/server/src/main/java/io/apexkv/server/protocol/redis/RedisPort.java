@@ -1,7 +1,6 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
 import java.security.SecureRandom;
@@ -67,11 +66,6 @@ public final class RedisPort {
 
   RedisNodeInfo facts() {
     return facts.get();
-  }
-
-  /** Whether the cluster's level allows them. */
-  boolean hasHiddenKeys() {
-    return FeatureGate.LONG_TRANSACTIONS.isOpenAt(facts().level());
   }
 
   /** The names of a group's hidden keys. */

@@ -177,8 +177,7 @@ final class RedisTransaction implements Errand {
       if (!hasFallenBack && policy.mustWait()) {
         return true;
       }
-      hasFallenBack |=
-          !policy.isEnabled() || !GroupRequest.fitsAcross(conversation.port, plan.clauses());
+      hasFallenBack |= !policy.isEnabled() || !GroupRequest.fitsAcross(plan.clauses());
     }
     if (isIndivisible && hasFallenBack) {
       throw crossSlot();
@@ -341,7 +340,7 @@ final class RedisTransaction implements Errand {
     boolean doesNotFit =
         failure.is(ErrorWord.TOO_LARGE)
             || failure.line().startsWith(RedisError.CROSSSLOT)
-            || (isLong && (lacksSpace || failure.is(ErrorWord.UNSUPPORTED)));
+            || (isLong && lacksSpace);
     if (keyByKey != null || !maySplit() || !doesNotFit) {
       throw failure;
     }
@@ -356,8 +355,7 @@ final class RedisTransaction implements Errand {
     RedisNodeInfo facts = conversation.port.facts();
     return facts.awaitsPolicy()
         || (clausesByGroup().size() == 1 && GroupRequest.fitsReadTxn(plan.clauses()))
-        || (facts.crossPartitionTransactions()
-            && GroupRequest.fitsAcross(conversation.port, plan.clauses()));
+        || (facts.crossPartitionTransactions() && GroupRequest.fitsAcross(plan.clauses()));
   }
 
   /** Whether a command is beyond the documented limits of a cross-partition transaction. */

@@ -42,7 +42,7 @@ final class ReplicatedScanCursors {
   /** Sends the request that stores a cursor; false if that is not possible now. */
   boolean store(Cursor cursor, Conversation conversation) {
     hasFailed &= Math.abs(port.wallMillis.getAsLong() - failedMillis) < BACKOFF_MILLIS;
-    if (hasFailed || !port.hasHiddenKeys()) {
+    if (hasFailed) {
       return false;
     }
     ByteBuffer value = ByteBuffer.allocate(FROM + cursor.from().length);

@@ -55,8 +55,8 @@ final class ServerFacts {
                 fact("uptime_in_seconds", node.upSeconds()),
                 fact("uptime_in_days", Duration.ofSeconds(node.upSeconds()).toDays()),
                 fact("apexkv_node", node.node()),
-                // Scripts wait for level 2 here, because it enables the last Redis commands.
-                fact("apexkv_level", Math.min(node.level(), ClusterLevel.TWO)),
+                // The level of the Redis commands, which scripts may wait for.
+                fact("apexkv_level", ClusterLevel.TWO),
                 fact("apexkv_cluster_level", node.level()),
                 fact("apexkv_cluster_key", node.hasClusterKey() ? "yes" : "no"),
                 fact("apexkv_exposed", node.isExposed() ? "yes" : "no"),

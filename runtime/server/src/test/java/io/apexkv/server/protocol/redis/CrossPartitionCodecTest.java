@@ -3,6 +3,7 @@ package io.apexkv.server.protocol.redis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -28,7 +29,6 @@ class CrossPartitionCodecTest {
   private boolean isEnabled = true;
   private boolean awaitsPolicy;
   private long millis;
-  private int level = 3;
   private int splits;
   private final RedisPort port = newPort(RedisAtomicity.WHOLE);
   private ScriptedConnection client = new ScriptedConnection(port);
@@ -47,8 +47,7 @@ class CrossPartitionCodecTest {
     return new RedisNodeInfo(
         0,
         0,
-        level,
-        false,
+        Compatibility.PROGRAM_LEVEL,
         false,
         isEnabled,
         awaitsPolicy,
@@ -175,8 +174,7 @@ class CrossPartitionCodecTest {
   }
 
   @Test
-  void atLevel4AReadJoinsItsPieces() {
-    level = 4;
+  void aReadJoinsItsPieces() {
     client.receive("MGET a b\r\n");
     client.answer(ClientAnswer.RESULTS_PIECE, new byte[] {0, 0, 0, 1, ResultCodes.THEN_RAN, 0});
     assertEquals(List.of(ClientCommand.LONG_READ), pending());
@@ -186,7 +184,6 @@ class CrossPartitionCodecTest {
 
   @Test
   void aLongReadPollsABusyNodeUntilItsDeadline() {
-    level = 4;
     client.canNap = true;
     client.receive("MGET a a\r\n");
     client.error("TOO_LARGE: split it");
@@ -202,7 +199,6 @@ class CrossPartitionCodecTest {
 
   @Test
   void onlyAReadBeyondALongReadIsSplitAndCounted() {
-    level = 4;
     client.receive("MGET a a\r\n");
     client.error("TOO_LARGE: split it");
     assertEquals(List.of(ClientCommand.LONG_READ), pending());
@@ -214,15 +210,13 @@ class CrossPartitionCodecTest {
 
   @ParameterizedTest
   @CsvSource({
-    "4, true, false, a b, 0",
-    "0, false, true, a b, 0",
-    "3, false, false, a a, 0",
-    "4, false, false, a b, 1",
-    "3, true, false, a b, 1"
+    "true, false, a b, 0",
+    "false, true, a b, 0",
+    "false, false, a a, 0",
+    "false, false, a b, 1"
   })
   void aWideReadWithoutHeapForItsPlanIsSplitOnlyIfItCannotBeAtomic(
-      int clusterLevel, boolean enabled, boolean awaits, String keys, int expectedSplits) {
-    level = clusterLevel;
+      boolean enabled, boolean awaits, String keys, int expectedSplits) {
     isEnabled = enabled;
     awaitsPolicy = awaits;
     int othersBytes = 64 << 10;

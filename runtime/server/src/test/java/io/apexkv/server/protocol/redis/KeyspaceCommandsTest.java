@@ -19,8 +19,7 @@ class KeyspaceCommandsTest {
       Set.of("GET", "SET", "DEL", "UNLINK", "EXISTS", "MGET", "STRLEN", "TYPE", "KEYS");
 
   private final RedisPort port =
-      new RedisPort(
-          Placement.dealt(1), () -> 0, RedisAtomicity.WHOLE, () -> RedisNodeInfo.atLevel(2));
+      new RedisPort(Placement.dealt(1), () -> 0, RedisAtomicity.WHOLE, () -> RedisNodeInfo.NONE);
 
   /** The name counts although its SELECT fails. */
   private ScriptedConnection inCarts() {

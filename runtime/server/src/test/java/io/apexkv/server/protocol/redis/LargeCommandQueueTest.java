@@ -20,7 +20,7 @@ class LargeCommandQueueTest {
   private long millis;
   private final RedisPort port =
       new RedisPort(
-          Placement.dealt(1), () -> millis, RedisAtomicity.WHOLE, () -> RedisNodeInfo.atLevel(2));
+          Placement.dealt(1), () -> millis, RedisAtomicity.WHOLE, () -> RedisNodeInfo.NONE);
 
   private ScriptedConnection sending(String bytes) {
     ScriptedConnection connection = new ScriptedConnection(port);

@@ -27,14 +27,10 @@ class RedisCodecTest {
 
   private static final byte[] DONE = {1, 1};
 
-  private int level = 1;
   private long millis;
   private final RedisPort port =
       new RedisPort(
-          Placement.dealt(1),
-          () -> millis,
-          RedisAtomicity.WHOLE,
-          () -> RedisNodeInfo.atLevel(level));
+          Placement.dealt(1), () -> millis, RedisAtomicity.WHOLE, () -> RedisNodeInfo.NONE);
   private final ScriptedConnection client = new ScriptedConnection(port);
 
   private List<Integer> pending() {
@@ -132,7 +128,6 @@ class RedisCodecTest {
 
   @Test
   void execAnswersNilAfterAWatchThatFoundNoRoomForItsMark() {
-    level = 2;
     client.receive("WATCH a\r\n");
     while (client.requests.getFirst().capacity() > 64) {
       client.error("BUSY: the memory for values is used up");
@@ -184,15 +179,7 @@ class RedisCodecTest {
   }
 
   @Test
-  void belowLevel2ALongTransactionIsRefusedWhole() {
-    client.receive("MSET" + " a 1".repeat(65) + "\r\n");
-    assertTrue(client.replies().contains("until the cluster is at level 2"));
-    assertEquals(List.of(), pending());
-  }
-
-  @Test
   void onlyTheLastRequestOfALongTransactionCanHaveAnUnknownOutcome() {
-    level = 2;
     client.receive(("MSET" + " a 1".repeat(65) + "\r\n").repeat(2));
     while (client.replies().isEmpty()) {
       assertEquals(List.of(ClientCommand.TXN), pending());
@@ -210,10 +197,7 @@ class RedisCodecTest {
     ScriptedConnection cache =
         new ScriptedConnection(
             new RedisPort(
-                Placement.dealt(4),
-                () -> 0,
-                RedisAtomicity.PARTITION,
-                () -> RedisNodeInfo.atLevel(2)));
+                Placement.dealt(4), () -> 0, RedisAtomicity.PARTITION, () -> RedisNodeInfo.NONE));
     cache.receive("MSET k0 x k1 x k2 x k3 x k4 x k5 x\r\n".repeat(2));
     cache.error("NO_LEADER: none");
     cache.answer(ClientAnswer.RESULTS, DONE);
@@ -357,20 +341,6 @@ class RedisCodecTest {
   }
 
   @Test
-  void aLongReadAndDbsizeFallBackIfTheLeaderIsOlder() {
-    level = 2;
-    client.receive("EXISTS" + " a".repeat(65) + "\r\nDBSIZE\r\n");
-    assertEquals(List.of(ClientCommand.READ_TXN), pending());
-    client.error("UNSUPPORTED: no command has code 0x50");
-    client.answer(ClientAnswer.RESULTS, DONE);
-    assertEquals(List.of(ClientCommand.LONG_TXN), pending());
-    client.answer(ClientAnswer.RESULTS, DONE);
-    assertEquals(List.of(ClientCommand.COUNT_KEYS), pending());
-    client.error("UNSUPPORTED: no command has code 0x52");
-    assertEquals(List.of(ClientCommand.SCAN), pending());
-  }
-
-  @Test
   void onlyCommandsThatReturnAValueAskForIt() {
     client.receive("STRLEN a\r\nEXISTS a\r\nTYPE a\r\nGET a\r\nGETEX a\r\nDEL a\r\n");
     int length = ClientFrame.FLAG_LENGTH;
@@ -384,17 +354,14 @@ class RedisCodecTest {
   }
 
   @Test
-  void strlenAfterMultiAsksForTheLengthUnlessTheLeaderRefuses() {
-    level = 3;
-    client.receive("MULTI\r\nSTRLEN a\r\nEXEC\r\n".repeat(2));
+  void strlenAfterMultiAsksForTheLength() {
+    client.receive("MULTI\r\nSTRLEN a\r\nEXEC\r\n");
     assertEquals(
         ClauseKind.TTL, Clauses.kindAt(client.requests.getFirst(), ClientFrame.HEADER_BYTES));
     ByteBuffer results = ByteBuffer.allocate(1 + ResultCodes.NUMBER_BYTES);
     results.put((byte) ResultCodes.THEN_RAN).put((byte) ResultCodes.NUMBER).putLong(9).putLong(7);
     client.answer(ClientAnswer.RESULTS, results.array());
     assertTrue(client.replies().contains("*1\r\n:7\r\n"));
-    client.error("UNSUPPORTED: a transaction reads lengths only from level 3 on");
-    assertEquals(List.of(ClientCommand.GET_ITEM), pending());
   }
 
   @Test
@@ -408,12 +375,11 @@ class RedisCodecTest {
 
   @Test
   void aLongWriteWaitsForItsPrefetchButIgnoresAnError() {
-    level = 2;
     client.receive("DEL" + " a".repeat(300) + "\r\n");
     client.answer(ClientAnswer.RESULTS, DONE);
     client.answer(ClientAnswer.NOT_FOUND);
     assertEquals(List.of(ClientCommand.PREFETCH_TXN), pending());
-    client.error("UNSUPPORTED: no command has code 0x51");
+    client.error("BUSY: overloaded");
     assertEquals(List.of(ClientCommand.LONG_TXN), pending());
   }
 }
