@@ -95,14 +95,12 @@ class ReadinessCheckTest {
   }
 
   @Test
-  void aLearnerCountsOnlyUntilTheNodeWasReadyAndFullMemoryNever() {
+  void aLearnerCountsOnlyUntilTheNodeWasReady() {
     GroupStatus learner = replica(1, Role.LEARNER, 2, 0);
     assertFalse(obstacle(0, learner, 100) == null);
     assertTrue(isReady(1, 100, 100));
-    GroupStatus stalled =
-        new GroupStatus(1, Role.FOLLOWER, 2, 3, 900, 100, 900, true, false, false);
     for (int seconds = 10; seconds < 50; seconds += 10) {
-      assertNull(obstacle(seconds, seconds < 30 ? learner : stalled, 900));
+      assertNull(obstacle(seconds, learner, 900));
     }
   }
 

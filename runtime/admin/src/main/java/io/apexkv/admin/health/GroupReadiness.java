@@ -82,7 +82,7 @@ public final class GroupReadiness {
     ReplicaLag lag = lags.computeIfAbsent(group.group(), _ -> new ReplicaLag());
     // Often all nodes are full, and deletions must get in. But a rolling restart must wait for a
     // node whose disk can't take the data.
-    boolean isFull = (isDiskFull && wasReady) || group.stalled();
+    boolean isFull = isDiskFull && wasReady;
     if (group.role() == Role.NO_REPLICA || (wasReady && group.role() == Role.LEARNER)) {
       lag.exempt();
       return null;

@@ -77,7 +77,7 @@ public record LastHalt(int node, int exitCode, String reason, Path data) {
         + readmitAdvice();
   }
 
-  /** Older releases do not mention {@code apex readmit}, so this matches on the cause. */
+  /** The remark omits the halt's own advice, so this matches on the cause. */
   private String readmitAdvice() {
     boolean isMarked =
         ErrorCause.STALE_DIRECTORY.matches(reason) || ErrorCause.MARKED_DIRECTORY.matches(reason);

@@ -209,7 +209,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
     }
     boolean isFull =
         voice.description.diskMode().startsWith("full")
-            || voice.description.groups().stream().anyMatch(one -> one.stalled() || one.refusing());
+            || voice.description.groups().stream().anyMatch(GroupStatus::refusing);
     return isFull ? Liveness.FULL : Liveness.READY;
   }
 

@@ -58,7 +58,6 @@ record GroupStory(
         .ifPresentOrElse(
             leader -> sentences.addAll(List.of(election(leader), votes(leader))),
             () -> sentences.add("Group " + said.group() + " has no leader. " + whyNoLeader()));
-    trouble(sentences, GroupReport.STALLED, "no memory for the next entry; give more --memory");
     trouble(sentences, GroupReport.LOADING, "a snapshot is being loaded");
     trouble(
         sentences,

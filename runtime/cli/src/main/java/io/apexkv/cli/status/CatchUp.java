@@ -32,7 +32,7 @@ public final class CatchUp {
 
   /**
    * Takes the next sample, and returns whether the voters of restarted nodes have caught up.
-   * Waiting does not help a node that lacks memory or disk space.
+   * Waiting does not help a node that lacks disk space.
    */
   public boolean isDone(List<ClusterDescription> serving) {
     sample(serving);
@@ -40,7 +40,7 @@ public final class CatchUp {
             .filter(told -> nodes.contains(told.node()))
             .filter(
                 told ->
-                    Shortage.isHampered(told)
+                    Shortage.isDiskFull(told)
                         || pending(told).allMatch(group -> group.role() == Role.LEARNER))
             .count()
         == nodes.size();

@@ -79,8 +79,8 @@ public record Health(
     if (groups == 0) {
       level = Level.UNAVAILABLE;
     } else if (leaderless.isEmpty()) {
-      boolean hampered = serving.stream().anyMatch(Shortage::isHampered);
-      level = whole && !hampered ? Level.HEALTHY : Level.DEGRADED;
+      boolean isAnyFull = serving.stream().anyMatch(Shortage::isDiskFull);
+      level = whole && !isAnyFull ? Level.HEALTHY : Level.DEGRADED;
     } else {
       level = Level.UNAVAILABLE;
     }

@@ -14,7 +14,7 @@ enum Shortage {
   LOG,
   /** The disk of the leader is full, or no majority has room. */
   DISK,
-  /** The leader found no memory for a value, or a majority has none for the next entry. */
+  /** The leader found no memory for a value. */
   MEMORY;
 
   /** {@code disk}. */
@@ -47,10 +47,7 @@ enum Shortage {
     if (isDiskFull(leader) || (anyFull && !mostHaveRoom)) {
       return DISK;
     }
-    GroupStatus status = Health.statusOf(group, leader);
-    boolean mostStalled =
-        quorums.isMajority(group, nodes(serving, one -> Health.statusOf(group, one).stalled()));
-    return status.refusing() || status.stalled() || mostStalled ? MEMORY : null;
+    return Health.statusOf(group, leader).refusing() ? MEMORY : null;
   }
 
   private static List<Integer> nodes(
@@ -61,11 +58,6 @@ enum Shortage {
   /** Whether a node can add nothing to its log because its disk is full. */
   static boolean isDiskFull(ClusterDescription one) {
     return ErrorCause.DISK_FULL.matches(one.diskMode());
-  }
-
-  /** Whether a node takes no more entries, or applies none, in some group. */
-  static boolean isHampered(ClusterDescription one) {
-    return isDiskFull(one) || one.groups().stream().anyMatch(GroupStatus::stalled);
   }
 
   /** How a node writes, also if its disk is full. */

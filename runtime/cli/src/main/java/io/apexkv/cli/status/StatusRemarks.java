@@ -229,19 +229,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
 
   private static List<String> remarks(NodeView node, ClusterDescription told) {
     List<String> remarks = new ArrayList<>();
-    List<Long> stalled =
-        told.groups().stream().filter(GroupStatus::stalled).map(GroupStatus::group).toList();
-    if (!stalled.isEmpty()) {
-      remarks.add(
-          "node "
-              + node.node()
-              + " has no memory for the next entry of "
-              + (told.groups().size() == 1 ? "its group" : Amounts.numbered("group", stalled))
-              + ": restart it with more --memory");
-    }
-    List<Long> refusing =
-        told.groups().stream().filter(GroupStatus::refusing).map(GroupStatus::group).toList();
-    if (!refusing.isEmpty() && stalled.isEmpty()) {
+    if (told.groups().stream().anyMatch(GroupStatus::refusing)) {
       remarks.add(
           "node "
               + node.node()

@@ -14,26 +14,27 @@ class CatchUpTest {
 
   @Test
   void aNodeMustHaveAppliedWhatWasCommittedAtTheLastLook() {
-    assertFalse(catchUp.isDone(List.of(told(1, 100, false), told(2, 0, false))));
-    assertFalse(catchUp.isDone(List.of(told(1, 200, false), told(2, 99, false))));
-    assertFalse(catchUp.isDone(List.of(told(1, 300, false))));
-    assertTrue(catchUp.isDone(List.of(told(1, 400, false), told(2, 300, false))));
+    assertFalse(catchUp.isDone(List.of(told(1, 100), told(2, 0))));
+    assertFalse(catchUp.isDone(List.of(told(1, 200), told(2, 99))));
+    assertFalse(catchUp.isDone(List.of(told(1, 300))));
+    assertTrue(catchUp.isDone(List.of(told(1, 400), told(2, 300))));
   }
 
   @Test
-  void nobodyWaitsForAStalledNode() {
-    assertTrue(catchUp.isDone(List.of(told(1, 100, false), told(2, 0, true))));
+  void nobodyWaitsForANodeWithAFullDisk() {
+    ClusterDescription full = ExampleDescriptions.of(2, told(2, 0).groups(), "full (O_DIRECT)", 0);
+    assertTrue(catchUp.isDone(List.of(told(1, 100), full)));
   }
 
-  private static ClusterDescription told(int node, long index, boolean stalled) {
+  private static ClusterDescription told(int node, long index) {
     var role = node == 1 ? ClusterDescription.Role.LEADER : ClusterDescription.Role.FOLLOWER;
-    GroupStatus group = new GroupStatus(1, role, 1, 1, index, index, index, stalled, false, false);
+    GroupStatus group = new GroupStatus(1, role, 1, 1, index, index, index, false, false, false);
     return ExampleDescriptions.of(node, List.of(group));
   }
 
   @Test
   void aFollowerAloneDoesNotShowWhatIsCommitted() {
-    assertFalse(catchUp.isDone(List.of(told(2, 7, false))));
-    assertFalse(catchUp.isDone(List.of(told(2, 7, false))));
+    assertFalse(catchUp.isDone(List.of(told(2, 7))));
+    assertFalse(catchUp.isDone(List.of(told(2, 7))));
   }
 }

@@ -170,27 +170,6 @@ class StatusTableTest {
   }
 
   @Test
-  void aNodeWithoutMemoryForItsNextEntryIsNamed() {
-    GroupStatus waits = new GroupStatus(1, Role.FOLLOWER, 1, 4, 100, 99, 101, true, false, false);
-    ClusterView view =
-        new ClusterView(
-            List.of(
-                view(
-                    1,
-                    ExampleDescriptions.of(
-                        1, List.of(ExampleDescriptions.group(1, Role.LEADER, 1, 4)))),
-                view(2, ExampleDescriptions.of(2, List.of(waits)))));
-    assertTrue(
-        print(view, WIDE)
-            .contains(
-                "node 2 has no memory for the next entry of its group: restart it with more"
-                    + " --memory"));
-    assertTrue(
-        StatusJson.of(StatusReports.of(view)).contains("\"lastIndex\":101,\"stalled\":true"));
-    assertEquals(Health.Level.DEGRADED, view.health().level(), "one node applies nothing more");
-  }
-
-  @Test
   void aRoleOfALaterServerIsShownAsOther() {
     GroupStatus learner = ExampleDescriptions.group(1, Role.OTHER, 1, 4);
     List<String> lines =

@@ -64,7 +64,6 @@ class JoinFilesTest {
   void eachCopyOfTheListOfServersMendsTheOther() throws Exception {
     try (JoinFiles files = JoinFiles.begin(directory)) {
       files.finish(FIRST, SERVERS);
-      files.copyServers();
     }
     for (String name : List.of("servers", "servers.copy")) {
       Path file = directory.resolve(name);
