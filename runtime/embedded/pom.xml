@@ -44,7 +44,7 @@
   <profiles>
     <!-- -Dlibrary: one modular jar with the server, which exports only io.apexkv.embedded. The kernel is relocated,
          because apexkv-junit brings its own copy, and the module path refuses a package in two jars.
-         Bouncy Castle's bcrypt is relocated too, so that the application may have any version. -->
+         Bouncy Castle's bcrypt and Commons IO's BOMInputStream are relocated too, so that the application may have any version. -->
     <profile>
       <id>library</id>
       <activation>
@@ -66,13 +66,17 @@
               <createSourcesJar>false</createSourcesJar>
               <minimizeJar>true</minimizeJar>
               <artifactSet combine.self="override">
-                <includes>io.apexkv:*,org.bouncycastle:bcprov-jdk18on</includes>
+                <includes>io.apexkv:*,org.bouncycastle:bcprov-jdk18on,commons-io:commons-io</includes>
                 <excludes>io.apexkv:apexkv-client</excludes>
               </artifactSet>
               <filters>
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <excludes>META-INF/*/*/**,META-INF/BC*,META-INF/MANIFEST.MF,**/*.properties</excludes>
+                </filter>
+                <filter>
+                  <artifact>commons-io:*</artifact>
+                  <excludes>META-INF/*/*/**,META-INF/MANIFEST.MF</excludes>
                 </filter>
                 <filter>
                   <artifact>io.apexkv:*</artifact>
@@ -94,6 +98,15 @@
                 <relocation>
                   <pattern>org.bouncycastle</pattern>
                   <shadedPattern>io.apexkv.embedded.bouncycastle</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/(LICENSE|NOTICE).txt</pattern>
+                  <shadedPattern>META-INF/$1-commons-io.txt</shadedPattern>
+                  <rawString>true</rawString>
+                </relocation>
+                <relocation>
+                  <pattern>org.apache.commons.io</pattern>
+                  <shadedPattern>io.apexkv.embedded.commons.io</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>io.apexkv.kernel</pattern>

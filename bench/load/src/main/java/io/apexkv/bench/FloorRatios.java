@@ -2,8 +2,10 @@ package io.apexkv.bench;
 
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Installation;
+import io.apexkv.console.shell.TextInput;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,6 +25,8 @@ import java.util.TreeMap;
  * @param shares by name; higher is better
  */
 public record FloorRatios(Map<String, Double> shares) {
+
+  private static final int MAX_CHARS = 1 << 20;
 
   /** A share may fall to this part of what it was. */
   static final double LEAST = 0.5;
@@ -62,7 +66,7 @@ public record FloorRatios(Map<String, Double> shares) {
    */
   public static FloorRatios read(Path file) throws IOException {
     Properties properties = new Properties();
-    try (Reader reader = Files.newBufferedReader(file)) {
+    try (Reader reader = new StringReader(TextInput.read(file, MAX_CHARS))) {
       properties.load(reader);
     } catch (NoSuchFileException missing) {
       throw new UserMistake(

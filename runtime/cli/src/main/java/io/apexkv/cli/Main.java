@@ -37,11 +37,12 @@ import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.BooleanConverter;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.MoreCommands;
+import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.command.Version;
-import io.apexkv.console.shell.Arguments;
-import io.apexkv.console.shell.FileName;
 import io.apexkv.console.shell.FileProblem;
+import io.apexkv.console.shell.ShellLine;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.console.text.ByteWriter;
 import io.apexkv.console.text.ControlCharacterFilter;
 import io.apexkv.console.text.Paragraph;
@@ -185,7 +186,7 @@ public final class Main {
     System.setOut(out);
     int code;
     try {
-      code = run(Arguments.exact(args), out, System.err, Boolean.getBoolean("apex.colour"));
+      code = run(args, out, System.err, Boolean.getBoolean("apex.colour"));
       out.flush();
     } catch (StandardOutput.Closed closed) {
       code = ExitCodes.FAILED;
@@ -212,11 +213,25 @@ public final class Main {
     }
     String[] arranged;
     try {
+      requireDecoded(args);
       arranged = CliArguments.arranged(apex, AddressArguments.arranged(apex, args));
     } catch (UserMistake mistake) {
       return explain(mistake, apex);
     }
     return apex.execute(arranged);
+  }
+
+  /** Java replaces the bytes that it can't decode, so two keys could become one. */
+  private static void requireDecoded(String[] args) {
+    for (int i = 0; i < args.length; i++) {
+      if (args[i].indexOf(TextInput.REPLACEMENT) >= 0) {
+        throw new UserMistake(
+            "argument " + (i + 1) + " is not UTF-8, or has the replacement character U+FFFD.",
+            "Use a terminal and a locale with UTF-8. For other bytes in a key or value, write"
+                + " escapes: "
+                + ShellLine.apex("cli", "-c", "GET \"\\xe4\""));
+      }
+    }
   }
 
   /** All commands, with nothing said yet about where output goes. */
@@ -257,7 +272,7 @@ public final class Main {
         .registerConverter(int.class, Main::wholeNumber)
         .registerConverter(Integer.class, Main::wholeNumber)
         .registerConverter(boolean.class, new BooleanConverter())
-        .registerConverter(Path.class, FileName::expanded)
+        .registerConverter(Path.class, new PathConverter())
         .setUsageHelpWidth(HELP_COLUMNS)
         .setUsageHelpLongOptionsMaxWidth(HELP_COLUMNS / 3)
         .setCaseInsensitiveEnumValuesAllowed(true)

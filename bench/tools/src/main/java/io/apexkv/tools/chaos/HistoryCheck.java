@@ -42,7 +42,7 @@ record HistoryCheck(
     History history;
     try {
       history =
-          HistoryReader.of(Files.readAllBytes(file)).read(Optional.of(Model.REGISTER)).history();
+          HistoryReader.of(Files.readString(file)).read(Optional.of(Model.REGISTER)).history();
     } catch (UnreadableHistoryException ours) {
       throw new IllegalStateException("the history that was just written", ours);
     }

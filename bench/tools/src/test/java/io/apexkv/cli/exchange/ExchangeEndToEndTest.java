@@ -16,7 +16,6 @@ import io.apexkv.client.Lease;
 import io.apexkv.client.Lock;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.KeyValue;
-import io.apexkv.console.shell.ByteText;
 import io.apexkv.tools.trial.TrialCluster;
 import io.apexkv.tools.trial.TrialSnapshot.State;
 import java.io.ByteArrayInputStream;
@@ -189,10 +188,10 @@ class ExchangeEndToEndTest {
   @Order(4)
   void theStringsOfARealRedisAreImportedAndTheRestIsNamed() throws Exception {
     try (SpawnedRedis redis = SpawnedRedis.startOrSkip(directory, "s3cr@t")) {
-      String binary = ByteText.of(BINARY);
       redis.run("SET", "r:zero", "of database 0");
       redis.run("SELECT", "2");
-      redis.run("SET", "r:" + binary, binary, "EX", "86400");
+      redis.run(
+          "EVAL", "local b = '\\255\\0\\r\\n' redis.call('SET', 'r:' .. b, b, 'EX', 86400)", "0");
       redis.run("HSET", "r:hash", "a", "b");
       redis.run("SETRANGE", "r:large", "1048576", "x");
       redis.run("SET", "k".repeat(5000), "v");
@@ -210,8 +209,9 @@ class ExchangeEndToEndTest {
       assertEquals(1501, client.keys("r:").count());
       assertEquals("v1499", client.get("r:1499").orElseThrow());
       assertEquals(ApexClient.FOREVER, client.timeToLive("r:0").orElseThrow());
-      assertArrayEquals(BINARY, client.get(ByteText.bytes("r:" + binary)).orElseThrow());
-      assertLivesForADay(ByteText.bytes("r:" + binary));
+      byte[] binaryKey = {'r', ':', (byte) 0xFF, 0, '\r', '\n'};
+      assertArrayEquals(BINARY, client.get(binaryKey).orElseThrow());
+      assertLivesForADay(binaryKey);
 
       String password = Files.writeString(directory.resolve("password"), "other\n").toString();
       apex("import", "redis://reader@" + redis.address(), "--password-file", password).ended(0);

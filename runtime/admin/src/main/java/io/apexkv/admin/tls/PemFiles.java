@@ -55,7 +55,9 @@ public final class PemFiles {
       return new PemFile(
           named.option(), named.file(), TextInput.read(named.file(), PemFile.MAX_BYTES));
     } catch (TextInput.NotText other) {
-      throw named.mistake("which is " + other.kind(), other.remedy());
+      throw named.mistake(
+          "but " + other.getMessage(),
+          "Give a PEM file. openssl converts DER and PKCS #12 to that.");
     } catch (IOException refused) {
       throw named.mistake(
           "which can't be read: " + FileProblem.of(refused),

@@ -1,5 +1,6 @@
 package io.apexkv.cli.asetcd;
 
+import io.apexkv.cli.config.YamlText;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.TextInput;
@@ -19,7 +20,6 @@ import org.yaml.snakeyaml.error.YAMLException;
 
 /** Reads etcd's YAML configuration file as flags. */
 final class EtcdConfigFile {
-  private static final int MAX_CHARS = 1 << 20;
 
   /** The sections, and the prefixes of their flags. */
   private static final Map<String, String> SECTIONS =
@@ -65,8 +65,10 @@ final class EtcdConfigFile {
   private static Map<?, ?> parse(Path file) {
     String problem = "expected names with values";
     try {
-      if (new Yaml(new SafeConstructor(new LoaderOptions())).load(TextInput.read(file, MAX_CHARS))
-          instanceof Map<?, ?> top) {
+      String text = TextInput.requireValid(TextInput.read(file, YamlText.MAX_CHARS));
+      if (YamlText.compose(text) != null
+          && new Yaml(new SafeConstructor(new LoaderOptions())).load(text)
+              instanceof Map<?, ?> top) {
         return top;
       }
     } catch (IOException unreadable) {

@@ -2,6 +2,7 @@ package io.apexkv.cli.asetcd;
 
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Secret;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 record RootReset(Path directory, LocalNode node, String keyspace) {
   private static final Logger LOG = LoggerFactory.getLogger(RootReset.class);
+  private static final int MAX_CHARS = 4096;
 
   /** Returns once the cluster has the new password. Does nothing without the file. */
   void run() throws InterruptedException {
@@ -30,7 +32,8 @@ record RootReset(Path directory, LocalNode node, String keyspace) {
       return;
     }
     try {
-      String password = Files.readString(file).lines().findFirst().orElse("");
+      String text = TextInput.requireValid(TextInput.read(file, MAX_CHARS));
+      String password = text.lines().findFirst().orElse("");
       if (password.isEmpty() || !Secrets.fitsBcrypt(password)) {
         throw new IOException("its first line must have 1 to 72 bytes");
       }

@@ -5,7 +5,6 @@ import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +18,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -39,7 +37,6 @@ final class ConfigFile {
 
   private static final String NODES = "nodes";
   private static final String EXAMPLE = "Write one option in each line, like 'memory: 4g'.";
-  private static final int MOST_CHARS = 3 << 20;
 
   /** What word processors and web pages put in the place of quotes and spaces. */
   private static final Pattern PASTED =
@@ -104,8 +101,8 @@ final class ConfigFile {
   private @Nullable Node parse() {
     String text = "";
     try {
-      text = TextInput.withoutInvalid(TextInput.read(file, MOST_CHARS));
-      return new Yaml().compose(new StringReader(text));
+      text = TextInput.withoutInvalid(TextInput.read(file, YamlText.MAX_CHARS));
+      return YamlText.compose(text);
     } catch (MarkedYAMLException invalid) {
       throw new UserMistake(
           place(invalid.getProblemMark().getLine())

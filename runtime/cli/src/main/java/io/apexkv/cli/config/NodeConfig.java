@@ -1,11 +1,14 @@
 package io.apexkv.cli.config;
 
+import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.FileName;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Table;
 import io.apexkv.console.text.Table.Cell;
 import io.apexkv.kernel.base.Nullable;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,7 @@ public final class NodeConfig implements IDefaultValueProvider {
   private static final String COMMAND_LINE = "command line";
   private static final String MACHINE = "the size of this machine";
   private static final String CONFIG = "config";
+  private static final String DATA_DIR = "data-dir";
 
   private final List<OptionSpec> options;
   private final Map<String, SourcedValue> values = new TreeMap<>();
@@ -96,7 +100,7 @@ public final class NodeConfig implements IDefaultValueProvider {
     }
     ConfigFile file =
         ConfigFile.read(
-            FileName.expanded(path.text()),
+            PathConverter.of(path.text()),
             names.stream().filter(name -> !name.equals(CONFIG)).toList());
     SourcedValue typedId =
         parsed.hasMatchedOption("--id") ? null : variables.getOrDefault("id", file.top().get("id"));
@@ -104,22 +108,40 @@ public final class NodeConfig implements IDefaultValueProvider {
       addIfAbsent("id", typedId);
     }
     SourcedValue id = values.get("id");
-    if (typedId != null && typedId.text().contains("${") && file.hasEntries()) {
-      // Releases have ignored the entry, which may name another data directory.
-      warnings.accept(
-          typedId.source()
-              + ": an id with ${...} selects no entry below 'nodes'. Write $NAME, or give --id.");
-    } else if (id != null && id.text().strip().matches("\\d{1,9}")) { // picocli refuses any other
-      file.entry(Integer.parseInt(id.text().strip())).forEach(this::addIfAbsent);
+    if (id != null && id.text().strip().matches("\\d{1,9}")) { // picocli refuses any other
+      Map<String, SourcedValue> entry = file.entry(Integer.parseInt(id.text().strip()));
+      entry.forEach(this::addIfAbsent);
+      if (typedId != null && typedId.text().contains("${") && entry.containsKey(DATA_DIR)) {
+        requireOneDataDirectory(entry.get(DATA_DIR), file.top().get(DATA_DIR));
+      }
     }
     file.top().forEach(this::addIfAbsent);
   }
 
+  /** A node with an id in <code>${...}</code> may have its data in the file's top directory. */
+  private void requireOneDataDirectory(SourcedValue ofEntry, @Nullable SourcedValue ofTop) {
+    SourcedValue chosen = values.get(DATA_DIR);
+    if (ofTop == null || chosen == null || !chosen.source().equals(ofEntry.source())) {
+      return;
+    }
+    String top = expander.expand(option(DATA_DIR), ofTop);
+    if (top != null
+        && !top.equals(chosen.text())
+        && Files.exists(Path.of(top), LinkOption.NOFOLLOW_LINKS)) {
+      throw new UserMistake(
+          "%s: data-dir is '%s', but '%s' of %s exists, and may hold this node's data."
+              .formatted(ofEntry.source(), chosen.text(), top, ofTop.source()),
+          "Delete the data-dir that this node does not use, or give --data-dir.");
+    }
+  }
+
+  private OptionSpec option(String name) {
+    return options.stream().filter(each -> name(each).equals(name)).findAny().orElseThrow();
+  }
+
   private void addIfAbsent(String name, SourcedValue value) {
     if (decided.add(name)) {
-      OptionSpec option =
-          options.stream().filter(each -> name(each).equals(name)).findAny().orElseThrow();
-      String text = expander.expand(option, value);
+      String text = expander.expand(option(name), value);
       if (text != null) {
         values.put(name, new SourcedValue(text, value.source()));
       }

@@ -1,5 +1,7 @@
 package io.apexkv.cli.exchange;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.client.ApexException;
@@ -7,9 +9,8 @@ import io.apexkv.client.core.Scan;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.ByteText;
-import io.apexkv.console.shell.FileName;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.ProgressLine;
@@ -120,7 +121,7 @@ public final class ExportCommand extends ApexCommand {
   @Override
   public Integer call() throws IOException, StartRefused {
     long beganNanos = System.nanoTime();
-    Path file = target.equals("-") ? null : FileName.expanded(target);
+    Path file = target.equals("-") ? null : PathConverter.of(target);
     if (file != null) {
       ExportOutput.requireNew(file);
     }
@@ -196,7 +197,7 @@ public final class ExportCommand extends ApexCommand {
 
   private Scan scan() {
     try {
-      return Scan.prefix(ByteText.bytes(prefix));
+      return Scan.prefix(prefix.getBytes(UTF_8));
     } catch (IllegalArgumentException tooLong) {
       throw new UserMistake("--prefix is longer than any key.", "Give a shorter one.");
     }

@@ -3,8 +3,8 @@ package io.apexkv.cli.exchange;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.FileName;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.etcd.copy.EtcdAddress;
@@ -118,7 +118,7 @@ public final class ImportCommand extends ApexCommand {
           "Give a source like etcd://127.0.0.1:2379.");
     }
     if (from != null && !from.contains("://") && !from.equals("-")) {
-      Path file = FileName.expanded(from);
+      Path file = PathConverter.of(from);
       if (EtcdCopier.isSnapshot(file)) {
         return copyEtcd((to, progress) -> EtcdCopier.loadSnapshot(file, to, progress));
       }
@@ -172,7 +172,7 @@ public final class ImportCommand extends ApexCommand {
     JsonInput text =
         from == null || from.equals("-")
             ? JsonInput.of(System.in, "standard input", 0)
-            : JsonInput.of(FileName.expanded(from));
+            : JsonInput.of(PathConverter.of(from));
     return new JsonSource(text, keyspace, Set.copyOf(ignored), format);
   }
 }

@@ -1,11 +1,12 @@
 package io.apexkv.cli.exchange;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.cli.exchange.SkippedItem.Cause;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.ByteText;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
@@ -94,7 +95,7 @@ final class Importer implements ImportSource.Receiver {
           location, name, "value", key.value().length, ClientRequest.MAX_VALUE_BYTES);
     }
     if (!has(key.keyspace())) {
-      String keyspace = ValueText.excerpt(ByteText.bytes(key.keyspace()));
+      String keyspace = ValueText.excerpt(key.keyspace().getBytes(UTF_8));
       String problem = "there is no keyspace " + keyspace + "; see 'apex keyspace create'";
       return new SkippedItem(Cause.KEYSPACE, location, name, problem);
     }

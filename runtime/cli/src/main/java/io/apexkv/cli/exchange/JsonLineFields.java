@@ -2,6 +2,7 @@ package io.apexkv.cli.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.console.text.JsonLine;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.base.Nullable;
@@ -32,7 +33,7 @@ final class JsonLineFields {
   private final Map<String, FieldValue> fields = new LinkedHashMap<>();
 
   JsonLineFields(String object) throws InvalidLine {
-    if (!isUnicode(object)) {
+    if (!TextInput.isValid(object)) {
       throw new InvalidLine(
           "it has bytes that are not valid text; save the file as UTF-8, or use \"valueBase64\"");
     }
@@ -52,17 +53,6 @@ final class JsonLineFields {
 
   static String shown(String text) {
     return ValueText.excerpt(text.getBytes(UTF_8));
-  }
-
-  /** Whether the text has no lone surrogate, which Java would encode as a question mark. */
-  private static boolean isUnicode(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (Character.isSurrogate(text.charAt(i))
-          && Character.isBmpCodePoint(text.codePointAt(i++))) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** The names of the unread fields. */
@@ -109,7 +99,7 @@ final class JsonLineFields {
       throw new InvalidLine(
           "\"" + name + "\" is an object or array, expected a string; jq's tojson makes one");
     }
-    if (!isUnicode(field.text())) {
+    if (!TextInput.isValid(field.text())) {
       throw new InvalidLine(
           "\"" + name + "\" has half of a surrogate pair; for any bytes, use Base64");
     }

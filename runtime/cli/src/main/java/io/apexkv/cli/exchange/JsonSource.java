@@ -1,8 +1,10 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.cli.exchange.JsonLineFields.InvalidLine;
+import io.apexkv.cli.exchange.JsonSplitter.Shape;
 import io.apexkv.cli.exchange.JsonSplitter.TextPiece;
 import io.apexkv.cli.exchange.SkippedItem.Cause;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
@@ -19,11 +21,19 @@ import java.util.zip.ZipException;
  */
 final class JsonSource implements ImportSource {
 
+  /** Titles and log messages may precede the first object. More means another format. */
+  private static final int MAX_LINES_BEFORE_JSON = 20;
+
+  /** A small gzip file can hold millions of lines, and each invalid one is reported. */
+  static final int MAX_INVALID_IN_A_ROW = 10_000;
+
   private final JsonInput text;
   private final String defaultKeyspace;
   private final Set<String> ignored;
   private final DumpDetector detector = new DumpDetector();
   private ImportFormat inputFormat;
+  private boolean hasObject;
+  private int invalidInARow;
   private long omittedValues;
   private long begins;
   private long ends;
@@ -47,12 +57,29 @@ final class JsonSource implements ImportSource {
     JsonSplitter splitter = new JsonSplitter(text.reader());
     try {
       for (TextPiece piece = splitter.next(); piece != null; piece = splitter.next()) {
-        read(piece, receiver);
+        if (!hasObject && (invalidInARow == MAX_LINES_BEFORE_JSON || piece.text().contains("\0"))) {
+          throw notJson();
+        }
+        hasObject |= piece.shape() != Shape.OTHER_TEXT;
+        if (read(piece, receiver)) {
+          invalidInARow = 0;
+          splitter.accept();
+        } else if (++invalidInARow == MAX_INVALID_IN_A_ROW) {
+          throw new UserMistake(
+              piece.location() + ": the last " + MAX_INVALID_IN_A_ROW + " records are invalid.",
+              "Correct or remove them, and import it again.");
+        }
       }
     } catch (EOFException truncated) {
       throw new IOException("the gzip file is cut off at line " + splitter.line(), truncated);
     } catch (ZipException damaged) {
       throw new IOException("the gzip file is damaged, so imported keys may be wrong", damaged);
+    }
+    if (splitter.isEmpty()) {
+      throw new UserMistake(text.name() + " is empty.", "Check the program that wrote it.");
+    }
+    if (!hasObject && invalidInARow > 0) {
+      throw notJson();
     }
     checkEnd(splitter.lineOfOpenArray(), receiver);
     detector.warning().ifPresent(receiver::note);
@@ -61,7 +88,16 @@ final class JsonSource implements ImportSource {
     }
   }
 
-  private void read(TextPiece piece, Receiver receiver) throws IOException {
+  private UserMistake notJson() {
+    return new UserMistake(
+        text.name() + " does not begin with JSON in UTF-8, like {\"key\":\"a\",\"value\":\"b\"}.",
+        "Unpack an archive, and convert CSV or another encoding. Give a snapshot of etcd as an"
+            + " uncompressed file, and a backup to 'apex restore'. For an RDB or AOF file, start"
+            + " redis-server on it, and import from redis://.");
+  }
+
+  /** Returns whether the piece is a valid record. */
+  private boolean read(TextPiece piece, Receiver receiver) throws IOException {
     String location = piece.location();
     try {
       switch (piece.shape()) {
@@ -79,9 +115,11 @@ final class JsonSource implements ImportSource {
                 new SkippedItem(
                     Cause.TOO_LARGE, location, null, "it is longer than any key and value"));
       }
+      return piece.shape() != Shape.TOO_LONG;
     } catch (InvalidLine invalid) {
       receiver.skipped(
           new SkippedItem(Cause.INVALID, location, null, String.valueOf(invalid.getMessage())));
+      return false;
     }
   }
 
@@ -208,7 +246,7 @@ final class JsonSource implements ImportSource {
 
   @Override
   public long done() {
-    return text.done();
+    return text.raw().getCount();
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.regex.Pattern;
+import org.apache.commons.io.ByteOrderMark;
 
 /**
  * Cuts text into JSON objects, so that one invalid object does not cost the others. A parser could
@@ -21,8 +23,11 @@ final class JsonSplitter {
   /** Enough for the longest key and value with each byte escaped. */
   static final int MAX_CHARS = 7 << 20;
 
+  /** The limit of the text between two valid records. A small gzip file can be almost endless. */
+  static final int MAX_GAP_CHARS = 64 << 20;
+
+  private static final int MAX_ETCD_HEAD_CHARS = 4096;
   private static final int END = -1;
-  private static final char BYTE_ORDER_MARK = 0xFEFF;
   private static final char RECORD_SEPARATOR = 0x1E;
   private static final Pattern ETCD_HEAD =
       Pattern.compile(
@@ -51,6 +56,7 @@ final class JsonSplitter {
   private int previous = '\n';
   private long line = 1;
   private long column = 1;
+  private long gapChars;
   private long lineOfLastPiece;
   private long lineOfOpenArray;
   private boolean isInEtcdResponse;
@@ -79,6 +85,16 @@ final class JsonSplitter {
         text.length() == MAX_CHARS ? Shape.TOO_LONG : shape, location, text.toString());
   }
 
+  /** Says that the last piece was a valid record. */
+  void accept() {
+    gapChars = 0;
+  }
+
+  /** Whether not even white space was read. */
+  boolean isEmpty() {
+    return line == 1 && column == 1;
+  }
+
   /** The line on which an array begins that has not ended; else 0. */
   long lineOfOpenArray() {
     return lineOfOpenArray;
@@ -94,7 +110,7 @@ final class JsonSplitter {
       switch (peek()) {
         case '[' -> lineOfOpenArray = line;
         case ']' -> lineOfOpenArray = 0;
-        case ' ', '\t', '\r', '\n', ',', BYTE_ORDER_MARK, RECORD_SEPARATOR -> {}
+        case ' ', '\t', '\r', '\n', ',', ByteOrderMark.UTF_BOM, RECORD_SEPARATOR -> {}
         default -> {
           return;
         }
@@ -119,7 +135,7 @@ final class JsonSplitter {
       if (c == END || (isInString && isLineEnd(c)) || (depth > 0 && c == '{' && column == 1)) {
         return Shape.UNCLOSED;
       }
-      if (c == '[' && depth == 1 && !isInString && ETCD_HEAD.matcher(text).matches()) {
+      if (c == '[' && depth == 1 && !isInString && isEtcdHead()) {
         isInEtcdResponse = true;
         text.append("[]}");
         return Shape.ETCD_ENVELOPE;
@@ -136,6 +152,10 @@ final class JsonSplitter {
       }
     } while (depth > 0);
     return Shape.OBJECT;
+  }
+
+  private boolean isEtcdHead() {
+    return text.length() <= MAX_ETCD_HEAD_CHARS && ETCD_HEAD.matcher(text).matches();
   }
 
   private Shape readOtherText() throws IOException {
@@ -163,6 +183,13 @@ final class JsonSplitter {
     if (position == limit) {
       limit = Math.max(0, reader.read(buffer));
       position = 0;
+      gapChars += limit;
+      if (gapChars > MAX_GAP_CHARS) {
+        throw new UserMistake(
+            "line %d: the input has no valid record in %d characters."
+                .formatted(line, MAX_GAP_CHARS),
+            "Remove that part, and import it again.");
+      }
     }
     return position < limit ? buffer[position] : END;
   }

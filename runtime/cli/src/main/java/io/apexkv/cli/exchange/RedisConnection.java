@@ -3,7 +3,6 @@ package io.apexkv.cli.exchange;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.console.shell.ByteText;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -85,7 +84,7 @@ public final class RedisConnection implements Closeable {
   public RedisReply ask(String... words) throws IOException {
     writeHead('*', words.length);
     for (String word : words) {
-      write(ByteText.bytes(word));
+      write(word.getBytes(UTF_8));
     }
     return read(BUFFER_BYTES);
   }

@@ -78,12 +78,15 @@ record RedisUrl(
     }
   }
 
-  /** Reads a password file, without the byte order mark and trailing newline that editors add. */
+  /** Reads a password file, without the trailing newline that editors add. */
   private static String read(Path file) throws IOException {
     try {
-      return TextInput.read(file, MAX_PASSWORD_CHARS).replaceFirst("[\r\n]+\\z", "");
+      return TextInput.requireValid(TextInput.read(file, MAX_PASSWORD_CHARS))
+          .replaceFirst("[\r\n]+\\z", "");
     } catch (TextInput.NotText other) {
-      throw new UserMistake("--password-file is " + other.kind() + ".", other.remedy());
+      throw new UserMistake(
+          "--password-file can't be read: " + other.getMessage() + ".",
+          "Give a text file with only the password.");
     }
   }
 

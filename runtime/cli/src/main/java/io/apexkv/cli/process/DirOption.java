@@ -1,7 +1,7 @@
 package io.apexkv.cli.process;
 
+import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.FileName;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.file.Files;
@@ -33,13 +33,7 @@ public final class DirOption {
   public ClusterFiles given() {
     ClusterFiles files =
         dir == null ? ClusterFiles.usual() : new ClusterFiles(dir.toAbsolutePath().normalize());
-    if (!FileName.isSayable(files.root())) {
-      throw new UserMistake(
-          "the name of the directory "
-              + ShellLine.quoted(FileName.text(files.root()))
-              + " is not valid UTF-8, so it can't be passed to nodes.",
-          "Choose another directory with --dir.");
-    }
+    var _ = PathConverter.requireDecoded(files.root());
     return files;
   }
 

@@ -1,8 +1,9 @@
 package io.apexkv.cli.repl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.client.core.Address;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.ByteText;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
@@ -180,7 +181,7 @@ public final class CliArguments {
     }
     List<CommandWords> lines = new ArrayList<>();
     for (String line : words) {
-      lines.add(new LineWords(ByteText.bytes(line)));
+      lines.add(new LineWords(line.getBytes(UTF_8)));
     }
     return lines;
   }

@@ -1,5 +1,7 @@
 package io.apexkv.cli.repl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.repl.Interpreter.Form;
 import io.apexkv.cli.status.Reachable;
@@ -8,10 +10,8 @@ import io.apexkv.console.command.AddressConverter;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.ByteText;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.console.shell.ShellLine;
-import io.apexkv.console.shell.TextInput;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.wire.RevisionRequest;
 import java.io.IOException;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "In a line, a value is everything up to the end of the line, also a #. Other words with"
           + " spaces need 'single' or \"double\" quotes; in double quotes you can write \\n"
           + " \\r"
-          + " \\t \\\\ \\\" \\' and \\xHH. Arguments are taken as your shell passes them."
+          + " \\t \\\\ \\\" \\' and \\xHH. Arguments are taken as your shell passes them, in UTF-8."
           + " Everything after -- belongs to the command, even if it looks like an option.",
       "You can give any node: the command finds the leaders by itself. A write without a definite"
           + " answer is UNKNOWN: it may or may not have been applied."
@@ -183,7 +183,7 @@ public final class CliCommand extends ApexCommand {
     }
     List<CommandWords> all = new ArrayList<>(CliArguments.commands(command));
     for (String line : lines) {
-      all.add(new LineWords(ByteText.bytes(line)));
+      all.add(new LineWords(line.getBytes(UTF_8)));
     }
     if (fromInput) {
       if (all.size() != 1) {
@@ -234,12 +234,7 @@ public final class CliCommand extends ApexCommand {
   /** Runs lines up to the last; false if nobody reads the answers any more. */
   private static boolean runPiped(InputStream in, Interpreter interpreter, Screen screen)
       throws IOException {
-    PipedLines lines;
-    try {
-      lines = new PipedLines(in);
-    } catch (TextInput.NotText other) {
-      throw new UserMistake("the input is " + other.kind() + ".", other.remedy());
-    }
+    PipedLines lines = new PipedLines(in);
     StatementReader parser = interpreter.reader();
     try {
       for (byte[] line = lines.next(); line != null; line = lines.next()) {

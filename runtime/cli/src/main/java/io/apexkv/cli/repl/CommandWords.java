@@ -2,7 +2,6 @@ package io.apexkv.cli.repl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.console.shell.ByteText;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Arrays;
 import java.util.Set;
@@ -31,7 +30,7 @@ interface CommandWords {
   record Word(byte[] bytes, boolean quoted) {
 
     String text() {
-      return ByteText.of(bytes);
+      return new String(bytes, UTF_8);
     }
 
     /** As the name of a lock or a lease. */

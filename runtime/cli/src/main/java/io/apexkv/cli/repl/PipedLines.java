@@ -1,6 +1,7 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.console.shell.ByteText;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.base.Nullable;
 import java.io.BufferedReader;
@@ -11,11 +12,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** The lines of a script, in any form of {@link TextInput}. They are bytes, since values are. */
+/** The lines of a script, in UTF-8. They are bytes, since values are. */
 final class PipedLines {
 
   /** Ctrl-Z, with which DOS ends a file. */
   private static final String END_OF_FILE = "\032";
+
+  /** More than the largest request, with each byte escaped. */
+  static final int MAX_CHARS = 16 << 20;
 
   private final Reader in;
   private final Queue<String> read = new ArrayDeque<>();
@@ -35,18 +39,22 @@ final class PipedLines {
     }
     number++;
     String line = TextInput.withoutMarks(read.remove());
-    if (line.codePoints().anyMatch(c -> c == Character.MIN_LOW_SURROGATE)) {
+    if (!TextInput.isValid(line) && !line.stripLeading().startsWith("#")) {
       throw new BadLine(
-          "the input begins as UTF-16 or UTF-32, but this line is not. " + TextInput.SAVE_AS_UTF_8);
+          "it has bytes that are not UTF-8. Save the script as plain text in UTF-8, and write"
+              + " other bytes as \\xHH in double quotes.");
     }
-    return ByteText.bytes(line);
+    return line.getBytes(UTF_8);
   }
 
-  private void readUpToLineFeed() throws IOException {
+  private void readUpToLineFeed() throws IOException, BadLine {
     StringBuilder text = new StringBuilder();
     int c = in.read();
     for (; c >= 0 && c != '\n'; c = in.read()) {
-      text.append((char) c);
+      if (text.append((char) c).length() > MAX_CHARS) {
+        number++;
+        throw new BadLine("it is longer than the limit of " + MAX_CHARS + " characters.");
+      }
     }
     String line = text.toString();
     if (c >= 0) {

@@ -1,6 +1,7 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.console.shell.ByteText;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class Prompt {
 
   private boolean runLine(String line, Terminal terminal) throws IOException {
     try {
-      Statement statement = parser.parse(new LineWords(ByteText.bytes(line)), "");
+      Statement statement = parser.parse(new LineWords(line.getBytes(UTF_8)), "");
       boolean waits =
           statement instanceof Statement.Follow
               || (statement instanceof Statement.InHistory in

@@ -1,6 +1,7 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.console.shell.ByteText;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.kernel.base.Nullable;
 import java.util.List;
 import java.util.Set;
@@ -15,16 +16,13 @@ final class ShellWords implements CommandWords {
   private int at;
   private Set<SyntaxWarning> doubts = Set.of();
 
-  /**
-   * @param words as {@link ByteText}
-   */
   ShellWords(List<String> words) {
     this.words = words;
   }
 
   @Override
   public @Nullable Word next() {
-    return at == words.size() ? null : new Word(ByteText.bytes(words.get(at++)), false);
+    return at == words.size() ? null : new Word(words.get(at++).getBytes(UTF_8), false);
   }
 
   @Override
@@ -35,7 +33,7 @@ final class ShellWords implements CommandWords {
     doubts = StoredOptions.find(words.subList(0, at), words.subList(at, words.size()));
     String rest = String.join(" ", words.subList(at, words.size()));
     at = words.size();
-    return new Word(ByteText.bytes(rest), false);
+    return new Word(rest.getBytes(UTF_8), false);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.console.shell.TextInput;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -14,10 +13,6 @@ enum SyntaxWarning {
       Pattern.compile("[ \t]#|^#([ \t]|$)").asPredicate(),
       "'#' begins a comment only at the start of a line, so here it is part of the command. Move"
           + " the comment to its own line, or put the value in quotes."),
-  ENCODING(
-      text -> !TextInput.isValid(text),
-      "the line is not UTF-8, and its bytes are taken as they are. If it is text, save the file as"
-          + " UTF-8."),
   CURLY_QUOTE(
       Pattern.compile("^[\u2018\u201A\u201C\u201E]").asPredicate(),
       "a curly quote is part of its word. To quote, write \" or '."),

@@ -1,11 +1,12 @@
 package io.apexkv.cli.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.ByteText;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
@@ -120,7 +121,7 @@ public final class ExplainCommand extends MapCommand {
   }
 
   private void explainKey(Census census, String key) {
-    ByteBuffer bytes = ByteBuffer.wrap(ByteText.bytes(key));
+    ByteBuffer bytes = ByteBuffer.wrap(key.getBytes(UTF_8));
     String isIn = "The key '" + Printable.of(key) + "' is in partition ";
     if (!isDefault(keyspace)) {
       KeyspaceExplanation story = new KeyspaceExplanation(census.keyspace(keyspace));

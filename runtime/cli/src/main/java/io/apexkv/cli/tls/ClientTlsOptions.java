@@ -4,8 +4,8 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.tls.ClientTlsFiles;
 import io.apexkv.admin.tls.ClusterKeyFile;
 import io.apexkv.client.credentials.Reloading;
+import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.FileName;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.tls.PeerTlsIdentity;
 import java.nio.file.Path;
@@ -93,6 +93,6 @@ public final class ClientTlsOptions {
   private static @Nullable Path orVariable(
       @Nullable Path given, String variable, Map<String, String> environment) {
     String text = environment.getOrDefault(variable, "");
-    return given != null || text.isEmpty() ? given : FileName.expanded(text);
+    return given != null || text.isEmpty() ? given : PathConverter.of(text);
   }
 }

@@ -75,13 +75,14 @@ final class SecretOptions {
   }
 
   private static String piped() throws IOException {
-    String text = TextInput.read(System.in, Secrets.MAX_BYTES);
-    if (!TextInput.isValid(text) || text.contains("\0")) {
+    try {
+      String text = TextInput.requireValid(TextInput.read(System.in, Secrets.MAX_BYTES));
+      return text.lines().findFirst().orElse("");
+    } catch (TextInput.NotText other) {
       throw new UserMistake(
-          "the password on standard input is not in UTF-8.",
-          "Save it as UTF-8. Nothing was changed.");
+          "the password on standard input can't be read: " + other.getMessage() + ".",
+          UserMistake.UNCHANGED);
     }
-    return text.lines().findFirst().orElse("");
   }
 
   private static String typedTwice() {

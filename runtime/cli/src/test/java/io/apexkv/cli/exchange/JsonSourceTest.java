@@ -122,7 +122,8 @@ class JsonSourceTest {
             "[\n" + pretty + "\n]\n",
             pretty.replace("},", "}\n"))) {
       for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
-        byte[] bytes = text.getBytes(Charset.forName(charset));
+        String mark = charset.equals("UTF-8") ? "" : "\uFEFF";
+        byte[] bytes = (mark + text).getBytes(Charset.forName(charset));
         for (Received read : List.of(read(bytes), read(gzip(bytes)))) {
           assertEquals(List.of(), read.said, charset + text);
           assertEquals(BOTH, read.texts(), charset + text);
@@ -207,15 +208,51 @@ class JsonSourceTest {
             "APXK\0\0\0\1{", "apex restore",
             "REDIS0010\372{", "redis-server",
             "*2\r\n$6\r\nSELECT", "redis-server",
-            "PK\003\004{", "Unpack",
+            "PK\003\004\024\0{", "Unpack",
             "\037\213\010", "gzip file that is cut off",
-            "key,value\na,b\n", "begins with 'key,value'")
+            "key,value\na,b\n", "convert CSV",
+            "{\0\"\0k\0", "another encoding")
         .forEach(
             (head, cause) -> {
               UserMistake refused =
                   assertThrows(UserMistake.class, () -> read(head.getBytes(ISO_8859_1)));
               assertTrue(refused.paragraph().contains(cause), refused::paragraph);
             });
+  }
+
+  @Test
+  void anEndlessGzipFileIsRefused() throws IOException {
+    Map<String, String> causes =
+        Map.of(
+            " ", "no valid record in",
+            "[", "no valid record in",
+            "{\"key\":\"", "no valid record in",
+            "x\n", "records are invalid",
+            "{}", "records are invalid");
+    for (Map.Entry<String, String> cause : causes.entrySet()) {
+      byte[] member = gzip(cause.getKey().repeat(1 << 20).getBytes(UTF_8));
+      ByteArrayOutputStream bomb = new ByteArrayOutputStream();
+      bomb.writeBytes(gzip(A.getBytes(UTF_8)));
+      for (int i = 0; i < 1000; i++) {
+        bomb.writeBytes(member);
+      }
+      String said = assertThrows(UserMistake.class, () -> read(bomb.toByteArray())).paragraph();
+      assertTrue(said.contains(cause.getValue()), said);
+    }
+  }
+
+  @Test
+  void theLimitsCountOnlySinceTheLastValidRecord() throws IOException {
+    String gap = "x\n".repeat(JsonSource.MAX_INVALID_IN_A_ROW - 1);
+    String part = B + gap + " ".repeat(JsonSplitter.MAX_GAP_CHARS / 2);
+    assertEquals(2, read(part + part).keys.size());
+  }
+
+  @Test
+  void deepNestingCostsOnlyItsRecord() throws IOException {
+    Received read = read(A + "\n{\"version\":" + "[".repeat(100_000) + "}\n" + B);
+    assertEquals(BOTH, read.texts());
+    read.assertSaidOnly("INVALID line 2", "nesting depth");
   }
 
   @Test
@@ -247,7 +284,7 @@ class JsonSourceTest {
     byte[] metaPage = new byte[4096];
     metaPage[8] = 4;
     assertTrue(
-        assertThrows(UserMistake.class, () -> read(metaPage)).paragraph().contains("etcd://"));
+        assertThrows(UserMistake.class, () -> read(metaPage)).paragraph().contains("uncompressed"));
   }
 
   @Test

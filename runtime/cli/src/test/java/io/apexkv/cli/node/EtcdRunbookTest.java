@@ -367,7 +367,7 @@ class EtcdRunbookTest {
     a.tryCtl(GET + "k").said("user name is empty");
     a.tryCtl(ROOT + GET + "k").said("authentication failed");
     a.close();
-    Path reset = Files.writeString(a.data.resolve("reset-root-password"), "top\n");
+    Path reset = Files.writeString(a.data.resolve("reset-root-password"), "\uFEFFtop\r\n");
     a.start(List.of());
     assertEquals("v", a.awaitCtl(ROOT + GET + "k"));
     assertFalse(Files.exists(reset));

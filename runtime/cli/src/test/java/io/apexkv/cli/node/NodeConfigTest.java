@@ -228,16 +228,48 @@ class NodeConfigTest {
   }
 
   @Test
-  void aDirectoryThatAReleaseCreatedIsStillOpened() throws IOException {
+  void aNodeDoesNotStartBesideADirectoryWithTheLiteralName() throws IOException {
     Map<String, String> created =
         Map.of("$PATH", "$PATH", "${APEX_TEST_UNSET}", "null", "d ", "d ");
     for (Map.Entry<String, String> name : created.entrySet()) {
-      Path legacy = Files.createDirectory(directory.resolve(name.getValue()));
+      Path literal = Files.createDirectory(directory.resolve(name.getValue()));
       String file = file("data-dir: '" + directory.resolve(name.getKey()) + "'");
-      table(Map.of("PATH", "other"), "--config", file);
-      assertEquals(legacy.toString(), value("--data-dir"));
-      printConfig(file).ended(ExitCodes.OK).said("because that path exists");
+      for (String start : List.of("--bootstrap", "--print-config")) {
+        ApexRun.apex("node", "--config", file, "--id=1", start)
+            .ended(ExitCodes.WRONG_USE)
+            .said("'" + literal + "', but that path exists");
+      }
+      table(Map.of(), "--config", file, "--data-dir", literal.toString());
+      assertEquals(literal.toString(), value("--data-dir"));
     }
+  }
+
+  @Test
+  void anIdInBracesSelectsItsEntryUnlessTheTopDirectoryExists() throws IOException {
+    Path top = directory.resolve("top");
+    String file =
+        file("id: ${APEX_TEST_UNSET:-2}\ndata-dir: " + top + "\nnodes:\n  2: {data-dir: /two}");
+    table(Map.of(), "--config", file);
+    assertEquals("/two", value("--data-dir"));
+    Files.createDirectory(top);
+    ApexRun.apex("node", "--config", file, "--bootstrap")
+        .ended(ExitCodes.WRONG_USE)
+        .said("may hold this node's data");
+  }
+
+  @Test
+  void variablesWithoutEndAreRefused() throws IOException {
+    refused("zone: " + "${A:-".repeat(50_000) + "}".repeat(50_000), "more than 4096 characters");
+    refused("zone: " + "${A:-".repeat(600) + "a" + "}".repeat(600), "can't be expanded");
+    table(Map.of("LOOP", "$LOOP${LOOP}"), "--config", file("zone: $LOOP"));
+    assertEquals("$LOOP${LOOP}", value("--zone"), "a variable's value is not expanded again");
+  }
+
+  @Test
+  void anArgumentThatJavaCouldNotDecodeIsRefused() {
+    ApexRun.apex("node", "--print-config", "--zone", "K\uFFFDln")
+        .ended(ExitCodes.WRONG_USE)
+        .said("argument 4 is not UTF-8");
   }
 
   @Test

@@ -40,6 +40,20 @@ class PipedLinesTest {
   }
 
   @Test
+  void invalidBytesAreRefusedExceptInAComment() throws Exception {
+    byte[] text = "# K\u00f6ln\nPUT city K\u00f6ln\n".getBytes(StandardCharsets.ISO_8859_1);
+    PipedLines lines = new PipedLines(new ByteArrayInputStream(text));
+    assertNotNull(lines.next());
+    assertThrows(BadLine.class, lines::next);
+    assertEquals(2, lines.number());
+  }
+
+  @Test
+  void anEndlessLineIsRefused() {
+    assertThrows(BadLine.class, () -> first("x".repeat(PipedLines.MAX_CHARS + 1)));
+  }
+
+  @Test
   void aCarriageReturnEndsLinesOnlyInAScriptThatHasNoOtherEnds() throws Exception {
     assertLine("PUT a 1", first("PUT a 1\rGET a\r"));
     assertLine("PUT a 1\rGET a", first("PUT a 1\rGET a\n"));

@@ -25,7 +25,7 @@ public record Installation(Path root) {
 
   /** Where commands keep files by default: the checkout, or the current directory of a release. */
   public static Path workspace() {
-    return FileName.of(System.getProperty(CHECKOUT, ""));
+    return Path.of(System.getProperty(CHECKOUT, ""));
   }
 
   /** Whether this is the root of ApexKV's sources, and not any other Maven module. */

@@ -9,14 +9,12 @@ public final class Printable {
 
   private Printable() {}
 
-  /** The text with an escape for each control character, and for each byte of {@link ByteText}. */
+  /** The text with an escape for each control character. */
   public static String of(String text) {
     StringBuilder shown = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (ByteText.isByte(text, i)) {
-        shown.append("\\x").append(HexFormat.of().toHexDigits((byte) c));
-      } else if (isControl(c)) {
+      if (isControl(c)) {
         shown.append(escape(c));
       } else {
         shown.append(c);

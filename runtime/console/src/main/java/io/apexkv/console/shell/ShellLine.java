@@ -1,5 +1,7 @@
 package io.apexkv.console.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
@@ -39,7 +41,7 @@ public final class ShellLine {
     Path whole = path.toAbsolutePath().normalize();
     Path here = Path.of("").toAbsolutePath();
     boolean near = program().equals(HERE) && whole.startsWith(here) && !whole.equals(here);
-    return FileName.text(near ? here.relativize(whole) : whole);
+    return (near ? here.relativize(whole) : whole).toString();
   }
 
   /** A word in the form that a shell reads as this very word. */
@@ -47,11 +49,11 @@ public final class ShellLine {
     if (PLAIN.matcher(word).matches()) {
       return word;
     }
-    if (ByteText.isUnicode(word) && word.chars().noneMatch(Character::isISOControl)) {
+    if (word.chars().noneMatch(Character::isISOControl)) {
       return "'" + word.replace("'", "'\\''") + "'";
     }
     StringBuilder escaped = new StringBuilder("$'");
-    for (byte b : ByteText.bytes(word)) {
+    for (byte b : word.getBytes(UTF_8)) {
       if (b == '\'' || b == '\\') {
         escaped.append('\\').append((char) b);
       } else if (b >= ' ' && b <= '~') {

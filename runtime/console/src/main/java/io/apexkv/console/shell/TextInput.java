@@ -1,104 +1,81 @@
 package io.apexkv.console.shell;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_8;
 
-import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.ZipException;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Reads text in UTF-8, UTF-16 or UTF-32, with an optional byte order mark and optional gzip. The
- * format is detected from the first bytes, not the file name.
+ * Reads text in UTF-8, or in the encoding of its byte order mark.
  *
- * <p>No other encoding is guessed. An invalid byte becomes a lone surrogate, which no valid text
- * has; in UTF-8 it is {@link ByteText}. So each parser decides where an invalid byte matters.
+ * <p>Invalid bytes become {@link #INVALID}. So a parser can ignore them in a comment, and name
+ * their line elsewhere.
  */
 public final class TextInput {
 
   /** What to do about text that is not {@link #isValid}. */
   public static final String SAVE_AS_UTF_8 = "Save the file as UTF-8.";
 
-  /** Stands for an invalid byte in {@link #withoutInvalid}. */
+  /** Stands for invalid bytes in {@link #withoutInvalid}. */
   public static final char REPLACEMENT = '\uFFFD';
 
-  private static final int BUFFER_BYTES = 64 << 10;
-  private static final int MIN_HEAD_BYTES = 4;
-  private static final int HEAD_BYTES = 1024;
-  private static final int TAR_MAGIC_AT = 257;
+  /** A lone surrogate. Unlike {@link #REPLACEMENT}, it is in no valid text. */
+  private static final String INVALID = "\uDFFF";
+
+  private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
   /** Concatenated files have a byte order mark before each part. */
   private static final Pattern BYTE_ORDER_MARKS = Pattern.compile("(?m)^\uFEFF+");
 
-  private static final Pattern INVALID = Pattern.compile("\\p{Cs}");
-
   /** Thrown if the input is not usable text. */
   public static final class NotText extends IOException {
-
-    private final String kind;
-    private final String remedy;
-
-    NotText(String kind, String remedy) {
-      super("it is " + kind + ". " + remedy);
-      this.kind = kind;
-      this.remedy = remedy;
-    }
-
-    /** What the input is, as a phrase that can follow "is". */
-    public String kind() {
-      return kind;
-    }
-
-    /** What the user should do, as a sentence. */
-    public String remedy() {
-      return remedy;
+    NotText(String problem) {
+      super(problem);
     }
   }
 
   private TextInput() {}
 
   /**
-   * The text of a stream, with its byte order mark and its line ends. It waits for four bytes, and
-   * later only for those that it returns. So a program can write a line and wait for the answer.
-   *
-   * @throws NotText if the first bytes show another kind of file
+   * The text of a stream. It waits for four bytes, and later only for those that it returns. So a
+   * program can write a line and wait for the answer.
    */
   public static Reader reader(InputStream in) throws IOException {
-    InputStream stream = new BufferedInputStream(in, BUFFER_BYTES);
-    String head = head(stream);
-    try {
-      while (head.startsWith("\037\213")) {
-        stream = new BufferedInputStream(new GZIPInputStream(stream, BUFFER_BYTES), BUFFER_BYTES);
-        head = head(stream);
-      }
-    } catch (EOFException | ZipException broken) {
-      throw brokenGzip();
-    }
-    refuseOtherKinds(head);
-    return new LenientReader(stream, charset(head));
+    BOMInputStream marked =
+        BOMInputStream.builder()
+            .setInputStream(in)
+            .setByteOrderMarks(UTF_8, UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE)
+            .get();
+    return new InputStreamReader(
+        marked,
+        Charset.forName(Objects.requireNonNullElse(marked.getBOM(), UTF_8).getCharsetName())
+            .newDecoder()
+            .onMalformedInput(CodingErrorAction.REPLACE)
+            .replaceWith(INVALID));
   }
 
   /**
-   * Reads all text of a small file or pipe, without byte order marks.
+   * Reads all text of a file or pipe, without byte order marks.
    *
    * @param maxChars the length limit, because a wrong file may be endless
-   * @throws NotText if the file is not text, or exceeds the limit
+   * @throws NotText if the file is binary, or exceeds the limit
    */
   public static String read(Path file, int maxChars) throws IOException {
     if (Files.isDirectory(file)) {
-      throw new NotText("a directory", "Give a file.");
+      throw new NotText("it is a directory");
     }
     try (InputStream in = Files.newInputStream(file)) {
       return read(in, maxChars);
@@ -108,15 +85,18 @@ public final class TextInput {
   /** Like {@link #read(Path, int)} for a stream, which it closes. */
   public static String read(InputStream in, int maxChars) throws IOException {
     StringBuilder text = new StringBuilder();
-    char[] piece = new char[HEAD_BYTES];
+    char[] piece = new char[8192];
     try (Reader reader = reader(in)) {
       for (int count = reader.read(piece); count >= 0; count = reader.read(piece)) {
-        if (text.append(piece, 0, count).length() > maxChars) {
-          throw new NotText("longer than " + maxChars + " characters", "Check its name.");
+        if (text.append(piece, 0, count).indexOf("\0", text.length() - count) >= 0) {
+          throw new NotText(
+              "it has zero bytes, so it is compressed, binary, or UTF-16 without a byte order"
+                  + " mark; expected plain text in UTF-8");
+        }
+        if (text.length() > maxChars) {
+          throw new NotText("its text is longer than the limit of " + maxChars + " characters");
         }
       }
-    } catch (EOFException | ZipException broken) {
-      throw brokenGzip();
     }
     return withoutMarks(text.toString());
   }
@@ -128,54 +108,30 @@ public final class TextInput {
 
   /** Whether the text was decoded without invalid bytes. */
   public static boolean isValid(String text) {
-    return text.codePoints().noneMatch(c -> Character.getType(c) == Character.SURROGATE);
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))
+          && Character.isBmpCodePoint(text.codePointAt(i++))) {
+        return false;
+      }
+    }
+    return true;
   }
 
-  /** With {@link #REPLACEMENT} for each invalid byte, which is good enough for a comment. */
+  /**
+   * Returns the text.
+   *
+   * @throws NotText with the first line that is not {@link #isValid}
+   */
+  public static String requireValid(String text) throws NotText {
+    if (!isValid(text)) {
+      long line = 1 + text.lines().takeWhile(TextInput::isValid).count();
+      throw new NotText("line " + line + " has bytes that are not UTF-8. Save it as UTF-8");
+    }
+    return text;
+  }
+
+  /** With {@link #REPLACEMENT} for invalid bytes, which is good enough for a comment. */
   public static String withoutInvalid(String text) {
-    return INVALID.matcher(text).replaceAll(String.valueOf(REPLACEMENT));
-  }
-
-  /** Peeks at the first available bytes, and returns one char per byte. */
-  private static String head(InputStream stream) throws IOException {
-    byte[] head = new byte[HEAD_BYTES];
-    int length = 0;
-    stream.mark(HEAD_BYTES);
-    for (int count = 0; count >= 0 && length < MIN_HEAD_BYTES; length += Math.max(0, count)) {
-      count = stream.read(head, length, HEAD_BYTES - length);
-    }
-    stream.reset();
-    return new String(head, 0, length, ISO_8859_1);
-  }
-
-  /** Detects the encoding from the byte order mark, or the zeros of the first (ASCII) character. */
-  private static Charset charset(String head) {
-    if (head.matches("(?s)(\377\376|.\0)\0\0.*")) {
-      return UTF_32LE;
-    }
-    if (head.startsWith("\0\0")) {
-      return UTF_32BE;
-    }
-    if (head.matches("(?s)(\377\376|.\0).*")) {
-      return UTF_16LE;
-    }
-    return head.matches("(?s)(\376\377|\0).*") ? UTF_16BE : UTF_8;
-  }
-
-  private static void refuseOtherKinds(String head) throws NotText {
-    if (head.matches("(?s)(PK\003\004|\3757zXZ|BZh\\d1AY&SY|\\(\265/\375|7z\274\257).*")
-        || head.startsWith("ustar\0", TAR_MAGIC_AT)
-        || head.startsWith("ustar  \0", TAR_MAGIC_AT)) {
-      throw new NotText(
-          "an archive (zip, tar, xz, bzip2, zstd or 7z); only gzip is read",
-          head.contains("[Content_Types].xml") ? "Save it as plain text." : "Unpack it first.");
-    }
-    if (head.startsWith("{\\rtf1")) {
-      throw new NotText("rich text (RTF)", "Save it as plain text.");
-    }
-  }
-
-  private static NotText brokenGzip() {
-    return new NotText("a gzip file that is cut off or damaged", "Copy it again.");
+    return LONE_SURROGATE.matcher(text).replaceAll(String.valueOf(REPLACEMENT));
   }
 }

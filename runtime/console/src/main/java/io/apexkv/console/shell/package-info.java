@@ -1,12 +1,8 @@
 /**
- * Arguments and files from the user, and text for the terminal. Arguments and file names come as
- * bytes and keep their bytes in every locale. A printed command line means the same when it is
+ * Files from the user, and text for the terminal. A printed command line means the same when it is
  * pasted.
  *
  * <ul>
- *   <li>{@link io.apexkv.console.shell.ByteText}: bytes as text, and back without a loss.
- *   <li>{@link io.apexkv.console.shell.Arguments}: the arguments as the shell passed them.
- *   <li>{@link io.apexkv.console.shell.FileName}: converts such text to paths and back.
  *   <li>{@link io.apexkv.console.shell.ShellLine}: a command line to paste.
  *   <li>{@link io.apexkv.console.shell.TextInput}: reads text files as people save them.
  *   <li>{@link io.apexkv.console.shell.FileProblem}: why a file can't be used, in words.

@@ -1,5 +1,6 @@
 package io.apexkv.console.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -45,10 +46,10 @@ class ShellLineTest {
             "a;b",
             "\"",
             "--x=a b",
-            ByteText.of(new byte[] {(byte) 0xff, '\'', 'a', '\\'}));
+            "\u00e4\n'a\\");
     for (String word : words) {
       String script = "printf %s " + ShellLine.quoted(word);
-      assertArrayEquals(ByteText.bytes(word), bash(script), script);
+      assertArrayEquals(word.getBytes(UTF_8), bash(script), script);
     }
   }
 

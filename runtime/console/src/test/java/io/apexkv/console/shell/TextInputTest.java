@@ -2,7 +2,6 @@ package io.apexkv.console.shell;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,9 +17,7 @@ import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,28 +41,25 @@ class TextInputTest {
   }
 
   @Test
-  void eachUnicodeEncodingGivesTheSameText() throws IOException {
+  void eachByteOrderMarkGivesTheSameText() throws IOException {
     for (String name : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
       Charset charset = Charset.forName(name);
-      assertEquals(TEXT, read(TEXT.getBytes(charset)), name);
-      assertEquals(TEXT, read(gzip(("\uFEFF" + TEXT).getBytes(charset))), name);
+      assertEquals(TEXT, read(("\uFEFF" + TEXT).getBytes(charset)), name);
       assertEquals("a\nb", read("\uFEFFa\n\uFEFFb".getBytes(charset)), name);
     }
+    assertEquals(TEXT, read(TEXT.getBytes(UTF_8)));
     assertEquals("", read(new byte[0]));
   }
 
   @Test
-  void invalidBytesAreKeptAndNoticed() throws IOException {
-    byte[] bytes = new byte[30_000];
-    new Random(1).nextBytes(bytes);
-    Arrays.fill(bytes, 0, 4, (byte) 'a');
-    bytes[bytes.length - 1] = (byte) 0xC3;
-    assertArrayEquals(bytes, ByteText.bytes(read(bytes)));
-
-    String latin = read("K\u00f6ln".getBytes(ISO_8859_1));
-    assertFalse(TextInput.isValid(latin));
-    assertEquals("K\uFFFDln", TextInput.withoutInvalid(latin));
-    assertTrue(TextInput.isValid(TEXT));
+  void invalidBytesAreNoticedWithTheirLine() throws IOException {
+    String latin = read("a\r\nK\u00f6ln".getBytes(ISO_8859_1));
+    assertEquals("a\r\nK\uFFFDln", TextInput.withoutInvalid(latin));
+    assertEquals(
+        "line 2 has bytes that are not UTF-8. Save it as UTF-8",
+        assertThrows(TextInput.NotText.class, () -> TextInput.requireValid(latin)).getMessage());
+    assertFalse(TextInput.isValid(read(new byte[] {'a', (byte) 0xC3})));
+    assertTrue(TextInput.isValid(read((TEXT + "\uFFFD\uD83F\uDFFF").getBytes(UTF_8))));
     assertEquals(TEXT, TextInput.withoutInvalid(TEXT));
   }
 
@@ -90,11 +84,10 @@ class TextInputTest {
   }
 
   @Test
-  void otherKindsOfFilesAreNamed() throws IOException {
-    refused("an archive", "PK\003\004".getBytes(ISO_8859_1));
-    refused("rich text", "{\\rtf1\\ansi port: 1}".getBytes(UTF_8));
-    refused("cut off", Arrays.copyOf(gzip(TEXT.getBytes(UTF_8)), 60));
-    refused("longer than 100000 characters", TEXT.repeat(9).getBytes(UTF_8));
+  void binaryAndEndlessFilesAreRefused() throws IOException {
+    refused("compressed", gzip(TEXT.getBytes(UTF_8)));
+    refused("without a byte order mark", TEXT.getBytes(Charset.forName("UTF-16LE")));
+    refused("limit of 100000 characters", TEXT.repeat(9).getBytes(UTF_8));
     assertEquals(
         "there is no such file or directory",
         FileProblem.of(

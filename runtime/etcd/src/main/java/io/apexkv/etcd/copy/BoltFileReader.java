@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Reads the buckets of a mapped bbolt file; {@link BoltFileWriter} describes the layout. A
@@ -57,6 +59,7 @@ final class BoltFileReader {
     walk(
         page(page(isFirstNewer ? 0 : 1).get(U64, ROOT_AT)),
         0,
+        new HashSet<>(),
         (name, bucket) -> {
           long root = bucket.get(U64, 0);
           roots.put(text(name), root == 0 ? bucket.asSlice(BUCKET_HEADER_BYTES) : page(root));
@@ -85,21 +88,26 @@ final class BoltFileReader {
     if (root == null) {
       throw new IOException("it has no bucket '" + bucket + "'");
     }
-    walk(root, 0, visitor);
+    walk(root, 0, new HashSet<>(), visitor);
   }
 
   private MemorySegment page(long id) {
     return file.asSlice(id * pageBytes);
   }
 
-  private void walk(MemorySegment page, int depth, Visitor visitor) throws IOException {
+  private void walk(MemorySegment page, int depth, Set<Long> seen, Visitor visitor)
+      throws IOException {
     if (depth > MAX_DEPTH) {
-      throw new IOException("its pages form a cycle");
+      throw new IOException("its pages are nested deeper than " + MAX_DEPTH + " levels");
     }
     for (long i = 0; i < page.get(U16, ELEMENTS_AT); i++) {
       MemorySegment element = page.asSlice(HEADER_BYTES + i * ELEMENT_BYTES);
       if (page.get(U16, KIND_AT) == BoltFileWriter.BRANCH) {
-        walk(page(element.getAtIndex(U64, 1)), depth + 1, visitor);
+        long child = element.getAtIndex(U64, 1);
+        if (!seen.add(child)) {
+          throw new IOException("its pages form a cycle, or are used twice");
+        }
+        walk(page(child), depth + 1, seen, visitor);
       } else {
         long distance = element.getAtIndex(U32, 1);
         long keyBytes = element.getAtIndex(U32, 2);

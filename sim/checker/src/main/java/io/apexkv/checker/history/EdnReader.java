@@ -5,8 +5,12 @@ import java.util.List;
 
 /** Reads the forms of one line of EDN; commas and comments are white space, as there. */
 final class EdnReader {
+  /** As in Jackson. Forms are read recursively. */
+  private static final int MAX_DEPTH = 500;
+
   private final String line;
   private int at;
+  private int depth;
 
   EdnReader(String line) {
     this.line = line;
@@ -29,7 +33,15 @@ final class EdnReader {
     if (atEnd()) {
       throw new MalformedLineException("the end of the line", "a value");
     }
-    char c = line.charAt(at);
+    if (++depth > MAX_DEPTH) {
+      throw new MalformedLineException("deeper nesting", "at most " + MAX_DEPTH + " levels");
+    }
+    Edn form = form(line.charAt(at));
+    depth--;
+    return form;
+  }
+
+  private Edn form(char c) throws MalformedLineException {
     return switch (c) {
       case '"' -> text();
       case '[' -> new Edn.Vector(itemsUntil(']'));

@@ -1,9 +1,5 @@
 package io.apexkv.checker.history;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -11,13 +7,10 @@ import java.util.stream.Stream;
 
 /**
  * Reads a recorded history of any {@link Format}. It recognises the format by the content of the
- * lines, not by the name of the file. The text is UTF-8, with or without a byte order mark. Empty
- * lines and comments are skipped. The whole file is in memory.
+ * lines, not by the name of the file. Empty lines and comments are skipped. The whole file is in
+ * memory.
  */
 public final class HistoryReader {
-  /** What some programs, PowerShell among them, write in front of a text. */
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
-
   private final List<String> lines;
   private final String unit;
   private final int nonBlankLines;
@@ -44,10 +37,10 @@ public final class HistoryReader {
   /**
    * Looks at the content of a file.
    *
-   * @throws UnreadableHistoryException if it is empty or not UTF-8 text
+   * @throws UnreadableHistoryException if it is empty
    */
-  public static HistoryReader of(byte[] content) throws UnreadableHistoryException {
-    HistoryReader reader = new HistoryReader(EventTexts.of(split(content)));
+  public static HistoryReader of(String content) throws UnreadableHistoryException {
+    HistoryReader reader = new HistoryReader(EventTexts.of(content.lines().toList()));
     if (reader.nonBlankLines == 0) {
       throw new UnreadableHistoryException("found an empty file, expected a recorded history");
     }
@@ -141,39 +134,5 @@ public final class HistoryReader {
   /** Whether a line is empty, or a comment as Clojure has them. */
   static boolean isNothing(String line) {
     return line.isBlank() || line.stripLeading().startsWith(";");
-  }
-
-  private static List<String> split(byte[] content) throws UnreadableHistoryException {
-    List<String> lines = new ArrayList<>();
-    int start = 0;
-    while (start < content.length) {
-      int end = start;
-      while (end < content.length && content[end] != '\n' && content[end] != '\r') {
-        end++;
-      }
-      try {
-        lines.add(
-            StandardCharsets.UTF_8
-                .newDecoder()
-                .decode(ByteBuffer.wrap(content, start, end - start))
-                .toString());
-      } catch (CharacterCodingException e) {
-        throw new UnreadableHistoryException(
-            "line " + (lines.size() + 1) + ": found bytes that are not UTF-8, expected text");
-      }
-      start = afterLineEnd(content, end);
-    }
-    // Files that were joined have a mark in front of each part.
-    lines.replaceAll(line -> line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line);
-    return lines;
-  }
-
-  /** A line ends with LF, CR, or CR and LF. A file that was converted twice has two CR. */
-  private static int afterLineEnd(byte[] content, int end) {
-    int at = end;
-    while (at < content.length && at < end + 2 && content[at] == '\r') {
-      at++;
-    }
-    return at < content.length && content[at] == '\n' ? at + 1 : end + 1;
   }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,12 +117,12 @@ class HistoryReaderTest {
   }
 
   @Test
-  void bytesThatAreNotTextAreUnreadable() {
-    byte[] content = (GOOD_LOG_LINE + "?").getBytes(StandardCharsets.UTF_8);
-    content[content.length - 1] = (byte) 0xFF;
-    UnreadableHistoryException e =
-        assertThrows(UnreadableHistoryException.class, () -> HistoryReader.of(content));
-    assertEquals("line 2: found bytes that are not UTF-8, expected text", e.getMessage());
+  void deepNestingIsRefused() {
+    for (String open : List.of("[", "(", "{", "#{", "#tag ")) {
+      assertRefused(
+          "line 1: found deeper nesting, expected at most 500 levels",
+          "{:process 0, :type :invoke, :f :write, :value " + open.repeat(100_000));
+    }
   }
 
   @Test
@@ -136,15 +136,15 @@ class HistoryReaderTest {
   @Test
   void aTextWithAnExampleInItDoesNotLookLikeAHistory() throws Exception {
     String text = "# Histories\n\nSuch as\n" + GOOD_LOG_LINE + "and so on.\n";
-    assertFalse(HistoryReader.of(text.getBytes(StandardCharsets.UTF_8)).looksLikeHistory());
+    assertFalse(HistoryReader.of(text).looksLikeHistory());
     String damaged = "###\n" + GOOD_LOG_LINE + GOOD_LOG_LINE;
-    assertTrue(HistoryReader.of(damaged.getBytes(StandardCharsets.UTF_8)).looksLikeHistory());
+    assertTrue(HistoryReader.of(damaged).looksLikeHistory());
     assertRefused("line 1: found '###', expected INFO  jepsen.util - 0 :invoke ...", damaged);
   }
 
   @Test
   void aModelThatIsAskedForMustFitTheOperations() throws Exception {
-    byte[] log = (LOG + "0 :invoke :cas [1 2]\n").getBytes(StandardCharsets.UTF_8);
+    String log = LOG + "0 :invoke :cas [1 2]\n";
     assertEquals(Model.REGISTER, HistoryReader.of(log).read(Optional.of(Model.REGISTER)).model());
     UnreadableHistoryException e =
         assertThrows(
@@ -153,7 +153,7 @@ class HistoryReaderTest {
     assertEquals(
         "line 1: found operation 'cas', expected one of the model kv (read, write, append)",
         e.getMessage());
-    byte[] maps = GOOD_EDN_LINE.getBytes(StandardCharsets.UTF_8);
+    String maps = GOOD_EDN_LINE;
     assertEquals(Model.REGISTER, HistoryReader.of(maps).read(Optional.of(Model.REGISTER)).model());
   }
 
@@ -179,7 +179,7 @@ class HistoryReaderTest {
   }
 
   private static RecordedHistory read(String text) throws UnreadableHistoryException {
-    return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8)).read(Optional.empty());
+    return HistoryReader.of(text).read(Optional.empty());
   }
 
   private static void assertRefused(String message, String text) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -78,6 +77,6 @@ class HistoryWriterTest {
   }
 
   private static History read(String text) throws UnreadableHistoryException {
-    return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8)).read(Optional.empty()).history();
+    return HistoryReader.of(text).read(Optional.empty()).history();
   }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.apexkv.checker.linearizability.Budget;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.checker.linearizability.Verdict;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JepsenFilesTest {
 
   private static RecordedHistory read(String text) throws UnreadableHistoryException {
-    return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8)).read(Optional.empty());
+    return HistoryReader.of(text).read(Optional.empty());
   }
 
   private static Verdict verdict(String text) throws UnreadableHistoryException {
@@ -142,7 +141,7 @@ class JepsenFilesTest {
             "[" + lines.strip().replace("\n", ",") + "]",
             "[\n" + indented.strip().replace("}\n", "},\n") + "\n]\n",
             "; a comment\r" + lines.replace('\n', '\r'),
-            lines.replace("\n", "\r\r\n\uFEFF"))) {
+            lines.replace("\n", "\r\r\n"))) {
       assertEquals(Verdict.NOT_LINEARIZABLE, verdict(text), text);
     }
   }
@@ -163,9 +162,7 @@ class JepsenFilesTest {
   }
 
   private static List<String> notes(String text) throws UnreadableHistoryException {
-    return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8))
-        .read(Optional.empty(), FailMeaning.NOT_APPLIED)
-        .notes();
+    return HistoryReader.of(text).read(Optional.empty(), FailMeaning.NOT_APPLIED).notes();
   }
 
   @Test
@@ -200,18 +197,6 @@ class JepsenFilesTest {
     assertEquals(Verdict.LINEARIZABLE, verdict("[" + right + "]"));
     assertEquals(Verdict.NOT_LINEARIZABLE, verdict("[" + wrong + "]"));
     assertThrows(UnreadableHistoryException.class, () -> read(written + "[70 :ok]\n"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "{:type :invoke, :f :write, :value 1, :process 0}\n",
-        "[{:type :invoke, :f :write, :value 1, :process 0}]",
-        "0 :invoke :write 1\n",
-        "{\"process\":0,\"type\":\"invoke\",\"f\":\"write\",\"key\":\"x\",\"value\":\"1\"}\n"
-      })
-  void aByteOrderMarkIsNoPartOfTheFirstLine(String line) throws Exception {
-    assertEquals(1, read("\uFEFF" + line).history().size());
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.checker.linearizability.Budget;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.checker.linearizability.Verdict;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -202,14 +201,12 @@ class RecordedSemanticsTest {
   }
 
   private static RecordedHistory read(String text) throws UnreadableHistoryException {
-    return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8)).read(Optional.empty());
+    return HistoryReader.of(text).read(Optional.empty());
   }
 
   private static Verdict strictVerdict(String text) throws UnreadableHistoryException {
     RecordedHistory recorded =
-        HistoryReader.of(text.getBytes(StandardCharsets.UTF_8))
-            .read(Optional.empty(), FailMeaning.STRICT)
-            .recorded();
+        HistoryReader.of(text).read(Optional.empty(), FailMeaning.STRICT).recorded();
     return LinearizabilityChecker.check(recorded.history(), recorded.model(), Budget.UNLIMITED)
         .verdict();
   }

@@ -50,7 +50,7 @@ class KnownVerdictsTest {
 
   private static Verdict verdict(Path file) throws Exception {
     RecordedHistory recorded =
-        HistoryReader.of(Files.readAllBytes(file))
+        HistoryReader.of(Files.readString(file))
             .read(Optional.empty(), FailMeaning.STRICT)
             .recorded();
     return LinearizabilityChecker.check(recorded.history(), recorded.model(), Budget.UNLIMITED)

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.apexkv.console.shell.TextInput;
 import io.apexkv.sim.scenario.Scenario;
 import java.io.Closeable;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class CampaignFolder implements Closeable {
   public static final String SUMMARY = "campaign.json";
 
   private static final String FIRST_SEED = "first-seed";
+  private static final int MAX_SEED_CHARS = 1024;
   private static final String FAILURES = "failures";
   private static final String LOCK = "lock";
   private static final String UNFINISHED = "unfinished";
@@ -152,10 +154,9 @@ public final class CampaignFolder implements Closeable {
     if (!Files.exists(file)) {
       replace(file, proposed + "\n");
     }
-    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     try {
-      return Long.parseLong(text.replace("\uFEFF", "").strip());
-    } catch (NumberFormatException damage) {
+      return Long.parseLong(TextInput.read(file, MAX_SEED_CHARS).strip());
+    } catch (NumberFormatException | TextInput.NotText damage) {
       throw new CampaignRefused(
           file
               + " is damaged: it holds no seed. Delete it to resume from the lowest seed that"

@@ -1,7 +1,5 @@
 package io.apexkv.sim.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.apexkv.checker.history.FailMeaning;
 import io.apexkv.checker.history.HistoryReader;
 import io.apexkv.checker.history.Model;
@@ -13,7 +11,6 @@ import io.apexkv.checker.linearizability.CheckResult;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.console.shell.Durations;
-import io.apexkv.console.shell.FileName;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.shell.TextInput;
 import io.apexkv.console.text.StandardError;
@@ -189,9 +186,9 @@ public final class CheckCommand implements Callable<Integer> {
   /** What was done to the cluster; a page goes without it if the file is gone meanwhile. */
   private static List<NemesisLines.Mark> nemesis(String file) {
     try {
-      Path path = FileName.of(file);
+      Path path = Path.of(file);
       return Files.isRegularFile(path) // a pipe can't be read twice
-          ? NemesisLines.in(new String(HistoryFiles.text(path), UTF_8).lines().toList())
+          ? NemesisLines.in(HistoryFiles.text(path).lines().toList())
           : List.of();
     } catch (IOException gone) {
       return List.of();
@@ -240,12 +237,14 @@ public final class CheckCommand implements Callable<Integer> {
 
   private FileReport check(Found file) {
     String name = file.path().toString();
+    boolean mayBeHistory = file.named() || HistoryFiles.hasNameOfHistory(file.path());
     try {
-      byte[] text = HistoryFiles.text(file.path());
-      if (!file.named() && !HistoryFiles.mayBeHistory(file.path(), text)) {
+      String text = HistoryFiles.text(file.path());
+      mayBeHistory |= text.contains("invoke"); // the folder of a Jepsen run has other logs too
+      if (!mayBeHistory) {
         return new FileReport.Skipped(name);
       }
-      HistoryReader reader = HistoryReader.of(text);
+      HistoryReader reader = HistoryReader.of(TextInput.requireValid(text));
       if (!file.named() && !reader.looksLikeHistory()) {
         return new FileReport.Skipped(name);
       }
@@ -258,7 +257,7 @@ public final class CheckCommand implements Callable<Integer> {
     } catch (UnreadableHistoryException e) {
       return new FileReport.Unreadable(name, String.valueOf(e.getMessage()));
     } catch (TextInput.NotText e) {
-      return file.named() || HistoryFiles.hasNameOfHistory(file.path())
+      return mayBeHistory
           ? new FileReport.Unreadable(name, String.valueOf(e.getMessage()))
           : new FileReport.Skipped(name);
     } catch (IOException e) {

@@ -1,6 +1,6 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.console.shell.FileName;
+import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.Installation;
 import io.apexkv.sim.scenario.Scenario;
@@ -39,7 +39,7 @@ record ChosenScenario(
   }
 
   private static ChosenScenario inFile(CommandLine line, String name) {
-    Path file = FileName.expanded(name);
+    Path file = PathConverter.of(name);
     if (!Files.exists(file)) {
       throw WrongUse.found(
           line, "'" + name + "'", "a file, or a name that './apex scenario --list' prints");

@@ -1,6 +1,6 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.console.shell.FileName;
+import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.sim.mutants.Emission;
 import io.apexkv.sim.mutants.Mutant;
@@ -77,7 +77,7 @@ final class EmitOptions {
             why -> {
               throw new ParameterException(line, why);
             });
-    Path folder = FileName.expanded(emit.get(1)).toAbsolutePath().normalize();
+    Path folder = PathConverter.of(emit.get(1)).toAbsolutePath().normalize();
     Emission emission = Emission.of(new MutantCompiler(Sources.packaged()), mutant, withAssertions);
     makeRoom(line, folder);
     emission.writeTo(folder);
@@ -96,7 +96,7 @@ final class EmitOptions {
             + (emission.assertions() ? "on" : "off"));
     emission.classes().keySet().forEach(name -> out.println("  " + Emission.fileOf(name)));
     out.println();
-    String first = "APEX_CLASSES_FIRST=" + ShellLine.quoted(FileName.text(folder)) + " ";
+    String first = "APEX_CLASSES_FIRST=" + ShellLine.quoted(folder.toString()) + " ";
     out.println("one node    " + first + ShellLine.apex("node") + " ...");
     out.println("a cluster   " + first + ShellLine.apex("up"));
     out.println("Maelstrom   " + first + "maelstrom test ...");

@@ -1,11 +1,10 @@
 package io.apexkv.sim.cli;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import io.apexkv.console.shell.ByteText;
 import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.TextInput;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -14,11 +13,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 
 /** Finds the history files that the arguments of a command name, and gets their text. */
 final class HistoryFiles {
   /** More would not fit in memory with what is made of it. */
   private static final int MOST_CHARS = 1 << 30;
+
+  /** How many times a gzip file may expand. */
+  private static final int MAX_COMPRESSION = 100;
 
   /** Stands for standard input, as it does elsewhere. */
   private static final Path INPUT = Path.of("-");
@@ -65,22 +69,24 @@ final class HistoryFiles {
     }
   }
 
-  /** The text of a file in UTF-8, however it was saved. Invalid bytes stay invalid. */
-  static byte[] text(Path path) throws IOException {
-    if (Files.isRegularFile(path) && Files.size(path) > MOST_CHARS) {
+  /** The text of a file. A name that ends with .gz means gzip. */
+  static String text(Path path) throws IOException {
+    if (path.equals(INPUT)) {
+      return TextInput.read(System.in, MOST_CHARS);
+    }
+    long bytes = Files.size(path);
+    if (bytes > MOST_CHARS) {
       throw new IOException("it has more than 1 GiB");
     }
-    String text =
-        path.equals(INPUT)
-            ? TextInput.read(System.in, MOST_CHARS)
-            : TextInput.read(path, MOST_CHARS);
-    return ByteText.bytes(text);
-  }
-
-  /** The folder of a Jepsen run also has pictures, binary files and empty logs. */
-  static boolean mayBeHistory(Path path, byte[] text) {
-    String bytes = new String(text, ISO_8859_1);
-    return hasNameOfHistory(path) || (bytes.contains("invoke") && bytes.indexOf('\0') < 0);
+    if (!path.toString().endsWith(".gz")) {
+      return TextInput.read(path, MOST_CHARS);
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      int maxChars = Math.clamp(bytes * MAX_COMPRESSION, 1 << 20, MOST_CHARS);
+      return TextInput.read(new GZIPInputStream(in, 1 << 16), maxChars);
+    } catch (EOFException | ZipException broken) {
+      throw new IOException("it is a gzip file that is cut off or damaged", broken);
+    }
   }
 
   static boolean hasNameOfHistory(Path path) {

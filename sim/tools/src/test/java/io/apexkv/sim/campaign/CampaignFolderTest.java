@@ -76,6 +76,7 @@ class CampaignFolderTest {
     }
     assertRefused("'checksum' is missing", () -> read(FORMAT_1.replace("checksum", "sum")));
     assertRefused("do not match its checksum", () -> read(FORMAT_1.replace("-2..-1", "-9..-1")));
+    assertRefused("it is damaged", () -> read("[".repeat(100_000)));
     assertRefused("more follows", () -> read(FORMAT_1.repeat(2)));
     assertRefused("Use a newer ApexKV", () -> read("{\"format\":2}"));
   }

@@ -160,6 +160,27 @@ class CheckCommandTest {
   }
 
   @Test
+  void aByteOrderMarkIsNoPartOfALineAndOtherEncodingsAreNamed() throws IOException {
+    Path file = folder.resolve("history");
+    assertEquals(1, check(Files.writeString(file, "\uFEFF" + BAD.replace("\n", "\r\n\uFEFF"))));
+    Files.writeString(file, "; a\n; K\u00f6ln\n" + GOOD, StandardCharsets.ISO_8859_1);
+    assertEquals(3, check(file));
+    assertTrue(err.toString().contains("line 2 has bytes that are not UTF-8"), err::toString);
+  }
+
+  @Test
+  void endlessExpansionAndNestingAreRefused() throws IOException {
+    Path bomb = folder.resolve("history.edn.gz");
+    try (var out = new GZIPOutputStream(Files.newOutputStream(bomb))) {
+      out.write(" ".repeat(8 << 20).getBytes(StandardCharsets.UTF_8));
+    }
+    String json = "{\"process\":0,\"type\":\"invoke\",\"x\":" + "[".repeat(100_000);
+    assertEquals(3, check(bomb, Files.writeString(folder.resolve("deep"), json)));
+    assertTrue(err.toString().contains("longer than the limit"), err::toString);
+    assertTrue(err.toString().contains("nesting depth"), err::toString);
+  }
+
+  @Test
   void aDashIsStandardInput() {
     InputStream usual = System.in;
     System.setIn(new ByteArrayInputStream(BAD.getBytes(StandardCharsets.UTF_8)));

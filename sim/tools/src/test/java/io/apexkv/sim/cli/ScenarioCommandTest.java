@@ -134,7 +134,7 @@ final class ScenarioCommandTest {
 
   @Test
   void aFileThatIsNoTextGetsAnAnswer() throws IOException {
-    Path file = Files.write(folder.resolve("x.scenario"), new byte[] {'#', -1, '\n', -1, -2, 0});
+    Path file = Files.write(folder.resolve("x.scenario"), new byte[] {'#', -1, '\n', -1, -2});
     assertEquals(ScenarioCommand.WRONG_USE, run(file.toString()));
     String answer = "found bytes in " + file + ", line 2, that are no text in UTF-8, expected a";
     assertTrue(err.toString().contains(answer), err::toString);

@@ -28,7 +28,6 @@ import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.ScenarioReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -470,8 +469,7 @@ class PageInBrowserTest {
         {"process":2,"type":"invoke","f":"read","key":"x","time":40}
         {"process":2,"type":"ok","f":"read","key":"x","value":"</script><b>1","time":50}
         """;
-    RecordedHistory recorded =
-        HistoryReader.of(stale.getBytes(StandardCharsets.UTF_8)).read(Optional.empty());
+    RecordedHistory recorded = HistoryReader.of(stale).read(Optional.empty());
     String data =
         HistoryPage.data(
             "stale.jsonl",
