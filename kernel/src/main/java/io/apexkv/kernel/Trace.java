@@ -122,8 +122,8 @@ public enum Trace {
   COPIES_REPAIRED,
   /** Tombstones that all copies have had were removed here: keyspace, tombstones. */
   TOMBSTONES_FORGOTTEN,
-  /** Uncommitted entries held up the log, and were written again at its end: first index, count. */
-  ENTRIES_RELOCATED,
+  /** A peer runs a program that this one exchanges no data with: peer, its level. */
+  PEER_TOO_OLD,
   /** Entries held up the log, and were copied into a file of their group: first index, count. */
   ENTRIES_PARKED,
   /** Writes begin to wait for room in the log: the connection and the bytes of the first. */

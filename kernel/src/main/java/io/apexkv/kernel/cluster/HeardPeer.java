@@ -49,8 +49,8 @@ final class HeardPeer {
    */
   boolean isWitness;
 
-  /** The log position of this node that the peer was told in a frame of its own; -1 if none. */
-  long toldPosition = -1;
+  /** Whether the peer was sent POSITION on this connection, in the current period. */
+  boolean hasPosition;
 
   HeardPeer(Superblock.Voter saved) {
     node = (int) saved.node();
@@ -93,7 +93,7 @@ final class HeardPeer {
     }
     bootId = newBootId;
     loss = "";
-    toldPosition = -1;
+    hasPosition = false;
     isIgnored = false;
     isWitness = newBootId == savedBootId;
     strangerBootId = 0;

@@ -1,22 +1,19 @@
 package io.apexkv.kernel.cluster;
 
-import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
-import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.store.superblock.SuperblockNotes;
-import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
-import java.util.BitSet;
 
 /**
  * Supports rolling upgrades. A program's <em>level</em> says which entries, frames and fields it
@@ -24,43 +21,37 @@ import java.util.BitSet;
  *
  * <p>The cluster's level rises when all servers support a higher one, and none {@linkplain
  * Compatibility#heldLevel holds} it back. Until then each can be downgraded. The level never falls:
- * a server with an older program halts. A new cluster reaches level 2 with a majority of its
- * founders.
+ * a server with an older program halts.
+ *
+ * <p>This program always uses {@link ClusterLevel#OLDEST}, whatever an old map says. An older
+ * program speaks the same peer protocol, and would misread its entries. So a peer gets nothing
+ * until it has announced that level, and the frames of a peer that announces less are dropped. For
+ * Raft that is a network partition.
  */
 public final class Levels implements PeerReceiver {
 
   private static final int UNKNOWN = -1;
 
-  private final Config config;
-  private final Wal wal;
+  private final int node;
+  private final TraceQueue traces;
   private final Outbox outbox;
   private final int own;
 
   /** The level that this node announces: its own, or the operator's cap. */
   private final int offered;
 
-  /** By peer: the level that it announced on the current connection. */
+  /** By peer: its last process that was connected, and the level which that process announced. */
+  private final LongLongMap peerBoots = new LongLongMap(0);
+
   private final LongLongMap peerLevels = new LongLongMap(UNKNOWN);
 
-  /** The cached lowest level of a map's servers, and that map; null if the cache is stale. */
-  private int lowest;
+  private boolean hasNewPeer;
 
-  private @Nullable ClusterMap lowestOf;
-
-  /**
-   * Whether the cluster is just being founded: this node booted without data, and no peer has held
-   * it back since. Otherwise a peer that is down may be in the middle of a downgrade.
-   */
-  private boolean isFounding;
-
-  /** The peers that offered level 2 during the founding, and have disconnected since. */
-  private final BitSet departed = new BitSet();
-
-  public Levels(Config config, int own, Wal wal, Outbox outbox) {
-    this.config = config;
+  public Levels(Config config, int own, TraceQueue traces, Outbox outbox) {
     this.own = own;
-    this.wal = wal;
+    this.traces = traces;
     this.outbox = outbox;
+    node = config.node();
     offered = Math.min(own, config.compatibility().heldLevel());
   }
 
@@ -68,10 +59,13 @@ public final class Levels implements PeerReceiver {
     return offered;
   }
 
-  /** Called after log recovery. A node without data assumes that the cluster is being founded. */
-  void recovered(boolean hasData) {
-    isFounding = !hasData;
-    lowestOf = null;
+  /** A connection came up. After a restart, the peer may run another program. */
+  public void peerUp(int peer, long bootId) {
+    if (peerBoots.get(peer) != bootId) {
+      peerBoots.put(peer, bootId);
+      peerLevels.remove(peer);
+    }
+    outbox.withhold(peer, peerLevels.get(peer) < ClusterLevel.OLDEST);
   }
 
   /** Takes POSITION, which has the level in place of a term. */
@@ -82,38 +76,37 @@ public final class Levels implements PeerReceiver {
     if (level < 0 || level > Integer.MAX_VALUE) {
       return FrameError.TERM;
     }
-    peerLevels.put(peer, level);
-    departed.clear(peer);
-    isFounding &= FeatureGate.IDENTITY.isOpenAt((int) level);
-    lowestOf = null;
+    if (level != peerLevels.get(peer)) {
+      peerLevels.put(peer, level);
+      outbox.withhold(peer, isTooOld(peer));
+      hasNewPeer = true;
+      if (isTooOld(peer)) {
+        traces.add(Trace.PEER_TOO_OLD, 0, peer, level);
+      }
+    }
     return null;
   }
 
-  /** The peer may come back with another program. */
-  public void peerDown(int peer) {
-    if (isFounding && peerLevels.get(peer) != UNKNOWN) {
-      departed.set(peer);
-    }
-    peerLevels.remove(peer);
-    lowestOf = null;
+  /** Whether a peer has announced a level at which this program does not run. */
+  public boolean isTooOld(int peer) {
+    return peerLevels.get(peer) != UNKNOWN && peerLevels.get(peer) < ClusterLevel.OLDEST;
   }
 
-  /**
-   * Raises the directory before the map, once the cluster stops waiting for a departed founder.
-   * After a restart, nothing else shows that the founder did not hold the level back.
-   */
-  void saveFoundingLevel(ClusterMap map) {
-    if (!departed.isEmpty()
-        && !map.allows(FeatureGate.IDENTITY)
-        && FeatureGate.IDENTITY.isOpenAt(due(map))
-        && !wal.notes().isClosing()) {
-      wal.notes().riseTo(FeatureGate.IDENTITY.level());
-    }
+  /** Whether a peer's process has announced its level since the last call. */
+  boolean takeNewPeer() {
+    boolean had = hasNewPeer;
+    hasNewPeer = false;
+    return had;
+  }
+
+  /** The peer may belong to another cluster, so its level says nothing about the real server. */
+  void disbelieve(int peer) {
+    peerLevels.remove(peer);
   }
 
   /** Sends POSITION; false if the send buffer is full. */
   boolean announce(int peer) {
-    if (outbox.begin(peer, PeerFrame.POSITION, 0, config.node(), peer, offered, 0) < 0) {
+    if (outbox.begin(peer, PeerFrame.POSITION, 0, node, peer, offered, 0) < 0) {
       return false;
     }
     outbox.end(0);
@@ -133,58 +126,15 @@ public final class Levels implements PeerReceiver {
 
   /** The level that the cluster shall have: that of its map, or a higher one if all allow it. */
   int due(ClusterMap map) {
-    if (map.level() >= own || map.servers().isEmpty()) {
-      return map.level();
-    }
-    // A restored cluster has data of level 2 from its start. So no server can hold it below, and
-    // no program below that level may get in.
-    int ofData = Math.min(own, wal.notes().level());
-    return Math.max(map.level(), Math.max(ofData, lowest(map)));
-  }
-
-  @SuppressWarnings("ReferenceEquality") // a map never changes
-  private int lowest(ClusterMap map) {
-    if (lowestOf != map) {
-      lowestOf = map;
-      lowest = offered;
-      int absent = 0;
-      for (ServerRow server : map.servers()) {
-        if (server.id() == config.node() || !server.isAwaitedByUpgrade()) {
-          continue;
-        }
-        if (peerLevels.get(server.id()) == UNKNOWN && isLateFounder(server.id())) {
-          absent++;
-        } else {
-          lowest = (int) Math.min(lowest, peerLevels.get(server.id()));
-        }
-      }
-      if (absent > 0
-          && (!FeatureGate.IDENTITY.isOpenAt(lowest) || 2 * absent >= map.servers().size())) {
-        lowest = UNKNOWN;
-      } else if (absent > 0) {
-        lowest = FeatureGate.IDENTITY.level(); // the late founder may know no more
+    int reached = Math.max(map.level(), ClusterLevel.OLDEST);
+    long lowest = offered;
+    for (int i = 0; i < map.servers().size() && lowest > reached; i++) {
+      ServerRow server = map.servers().get(i);
+      if (server.id() != node && server.isAwaitedByUpgrade()) {
+        // A server that is down may be in the middle of a downgrade.
+        lowest = outbox.isUp(server.id()) ? Math.min(lowest, peerLevels.get(server.id())) : UNKNOWN;
       }
     }
-    return lowest;
-  }
-
-  /**
-   * Whether a server is a founder that this node has never heard, or that went down during the
-   * founding, in a cluster that this program has founded. A majority does not wait for it, because
-   * the cluster needs its identity at once.
-   */
-  private boolean isLateFounder(int server) {
-    SuperblockNotes notes = wal.notes();
-    if (config.joined() || BootId.counter(notes.own().firstBootId()) != 1) {
-      return false;
-    }
-    for (Superblock.Voter voter : notes.voters()) {
-      if (voter.node() == server) {
-        return !voter.cameLater()
-            && (voter.heardBootId() == 0
-                || (isFounding && departed.get(server) && !outbox.isUp(server)));
-      }
-    }
-    return false;
+    return (int) Math.max(reached, lowest);
   }
 }

@@ -19,7 +19,6 @@ import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.ring.Rebalancer;
 import io.apexkv.kernel.wire.Configuration;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -36,7 +35,6 @@ public final class MapKeeper implements PeerReceiver {
   private final Config config;
   private final KernelClock clock;
   private final Groups groups;
-  private final GroupFactory maker;
   private final MapService maps;
   private final KeyspaceService keyspaces;
   private final Liveness.Seen seen;
@@ -49,7 +47,6 @@ public final class MapKeeper implements PeerReceiver {
       Config config,
       KernelClock clock,
       Groups groups,
-      GroupFactory maker,
       Outbox outbox,
       MapService maps,
       KeyspaceService keyspaces,
@@ -57,7 +54,6 @@ public final class MapKeeper implements PeerReceiver {
     this.config = config;
     this.clock = clock;
     this.groups = groups;
-    this.maker = maker;
     this.outbox = outbox;
     this.maps = maps;
     this.keyspaces = keyspaces;
@@ -144,15 +140,10 @@ public final class MapKeeper implements PeerReceiver {
     return LostMajority.survives(reported.rows(), gone);
   }
 
-  /** Begins group 0. If this node leads it, it writes a map of a higher level. */
+  /** If this node leads group 0, it writes a map that has this level and an identity. */
   void raiseLevel(int level) {
-    if (groups.find(ClusterMap.GROUP) == null && FeatureGate.REAL_TIME.isOpenAt(level)) {
-      // So a new cluster has its level before a partition takes a key with a time to live.
-      maker.group(ClusterMap.GROUP).recovery().hurry(clock.nowNanos());
-    }
-    maker.group(ClusterMap.GROUP);
     if (maps.isIdleLeader()) {
-      ClusterMap risen = maps.atLevel(level);
+      ClusterMap risen = maps.map().withLevel(level);
       maps.write(risen.incarnation() == 0 ? maps.renewed(risen) : risen);
     }
   }

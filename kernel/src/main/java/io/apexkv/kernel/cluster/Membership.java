@@ -12,7 +12,6 @@ import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -67,10 +66,7 @@ public final class Membership {
 
   /** Gossip begins. */
   public void recovered(long nowNanos, long bootCounter) {
-    levels.recovered(
-        wal.notes().mapCommitIndex() > 0
-            || groups.isAny(view -> view.group() != ClusterMap.GROUP && view.lastIndex() > 0));
-    enableFencing();
+    hurryFirstMap(nowNanos);
     users.fence().restore(wal.notes().fenceIndex());
     users.recovered(
         Math.max(wal.notes().mapCommitIndex(), wal.notes().restrictionIndex()),
@@ -80,10 +76,9 @@ public final class Membership {
     gossip.begin(nowNanos, bootCounter);
   }
 
-  private void enableFencing() {
-    if (wal.notes().allows(FeatureGate.USER_FENCING)) {
-      users.fence().enable();
-    }
+  /** A new cluster gets its identity before a partition has a leader, and so before any client. */
+  private void hurryFirstMap(long nowNanos) {
+    groups.hurry(nowNanos, ClusterMap.GROUP);
   }
 
   /** Call it before anything is staged in the log. */
@@ -109,23 +104,26 @@ public final class Membership {
 
   /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
   public void flush(long nowNanos) {
-    levels.saveFoundingLevel(maps.map());
+    if (levels.takeNewPeer()) {
+      hurryFirstMap(nowNanos);
+    }
     // before a later commit index is saved
     wal.notes().restrictsAccess(users.isAccessRestricted(), users.accessIndex());
     wal.notes().opensAccess(users.isAccessOpen());
     int level = levels.due(maps.map());
-    if (level > maps.map().level()) {
+    if (level > maps.map().level() || maps.map().incarnation() == 0) {
       keeper.raiseLevel(level);
     }
     if (maps.version() != version) {
-      if (maps.map().level() > map.level() && maps.map().servers().size() == 1) {
-        groups.hurry(nowNanos); // a sole server's first elections have waited only for the level
+      if (maps.map().servers().size() == 1) {
+        for (int group = 1; group <= config.groups(); group++) {
+          groups.hurry(nowNanos, group); // a sole server's first elections wait only for the map
+        }
       }
       changed();
       tickAtNanos = nowNanos;
     }
     saveIdentity();
-    enableFencing();
     if (users.version() > 0) {
       wal.notes().hasUsers();
       noteCommitted(users.version());

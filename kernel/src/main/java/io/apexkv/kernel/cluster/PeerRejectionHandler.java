@@ -159,7 +159,7 @@ public final class PeerRejectionHandler implements PeerReceiver {
     } else {
       peer.disbelieve();
       guard.save();
-      levels.peerDown(sender);
+      levels.disbelieve(sender);
       traceForeignNode(peer, peer.bootId());
       suspected(
           peer, false, isRemoved ? HaltReason.REMOVED : HaltReason.DAMAGE, refusal.sentence());

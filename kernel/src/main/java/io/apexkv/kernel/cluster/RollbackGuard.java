@@ -7,6 +7,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.Outbox;
@@ -30,7 +31,7 @@ import java.util.function.LongUnaryOperator;
  */
 public final class RollbackGuard implements PeerGate {
 
-  /** How often all peers are told the log position, if it has changed. */
+  /** How often all peers get POSITION. Until one arrives, a peer sends this node nothing else. */
   private static final long ANNOUNCE_NANOS = 1_000_000_000L;
 
   /** How often the positions of connected peers are saved, in case all nodes crash together. */
@@ -47,9 +48,6 @@ public final class RollbackGuard implements PeerGate {
 
   /** All servers that it has known, this node too; none before recovery. */
   private HeardPeer[] voters = new HeardPeer[0];
-
-  /** The log position that all peers get: followers would not hear each other otherwise. */
-  private long announcedPosition;
 
   /** The map as of the last flush. */
   private ClusterMap map = ClusterMap.UNKNOWN;
@@ -102,6 +100,7 @@ public final class RollbackGuard implements PeerGate {
       voters = known.toArray(new HeardPeer[0]);
     }
     voter(peer).connected(bootId, wasRelayed);
+    levels.peerUp(peer, bootId);
   }
 
   /** A peer that has just connected has told its last boots. */
@@ -179,7 +178,7 @@ public final class RollbackGuard implements PeerGate {
         save();
       }
       if (sender.loss().isEmpty()) {
-        return true;
+        return !levels.isTooOld(peer);
       }
       traces.add(Trace.PEER_OUTDATED, 0, peer, sender.bootCounter());
     }
@@ -198,19 +197,24 @@ public final class RollbackGuard implements PeerGate {
   public void flush(long nowNanos) {
     if (nowNanos >= announceAtNanos) {
       announceAtNanos = nowNanos + ANNOUNCE_NANOS;
-      announcedPosition = wal.notes().logPosition();
+      for (HeardPeer peer : voters) {
+        peer.hasPosition = false; // followers would not hear each other otherwise
+      }
     }
     if (nowNanos >= saveAtNanos) {
       saveAtNanos = nowNanos + SAVE_NANOS;
       save();
     }
     for (HeardPeer peer : voters) {
-      if (peer.toldPosition < announcedPosition
-          && peer.node() != node
-          && levels.announce(peer.node())) {
-        peer.toldPosition = announcedPosition;
+      if (!peer.hasPosition && peer.node() != node) {
+        peer.hasPosition = levels.announce(peer.node());
       }
     }
+  }
+
+  /** A sole server has nobody to tell. */
+  public long nextDeadlineNanos() {
+    return outbox.peers().length == 0 ? TimerQueue.NONE : announceAtNanos;
   }
 
   /** Writes what was heard into the superblock, and with it how far the log is committed. */

@@ -12,7 +12,6 @@ import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.store.lsm.LegacyBackup;
 import io.apexkv.kernel.store.lsm.TableTransfers;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
@@ -21,7 +20,6 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -44,7 +42,6 @@ public final class BackupRequests implements CommandHandler {
   private final Answers answers;
   private final Transfers transfers;
   private final TableTransfers tables;
-  private final LegacyBackupRequests flat;
   private final Admission admission;
 
   /** The {@link Principal#quotaKey} of each waiting fetch, oldest first. */
@@ -59,10 +56,8 @@ public final class BackupRequests implements CommandHandler {
       MapService maps,
       Snapshots snapshots,
       TableTransfers tables,
-      LegacyBackupRequests flat,
       Transfers transfers) {
     this.tables = tables;
-    this.flat = flat;
     this.clock = clock;
     this.life = life;
     this.admission = admission;
@@ -87,20 +82,20 @@ public final class BackupRequests implements CommandHandler {
 
   private void saveSnapshot(Request request, ByteBuffer frame, int offset, int length) {
     long client = length == PAYLOAD + 24 ? frame.getLong(offset + PAYLOAD + 16) : 0;
-    boolean takesTables =
-        client == SnapshotOffer.TAKES_TABLES || client == SnapshotOffer.POINT_IN_TIME;
-    if ((length != PAYLOAD + 16 && !takesTables) || frame.getLong(offset + PAYLOAD + 8) < 1) {
+    if ((client != SnapshotOffer.TAKES_TABLES && client != SnapshotOffer.POINT_IN_TIME)
+        || frame.getLong(offset + PAYLOAD + 8) < 1) {
       answers.error(
-          request, "MALFORMED: SAVE_SNAPSHOT has a payload of 16 bytes: group, and index from 1");
+          request,
+          "MALFORMED: SAVE_SNAPSHOT has a payload of 24 bytes: group, index from 1, and 1 or 3");
       return;
     }
     GroupService group = routes.named(request, frame, offset);
     if (group != null && !answers.refuses(request, tearingProblem(client))) {
-      save(request, group, frame.getLong(offset + PAYLOAD + 8), takesTables);
+      save(request, group, frame.getLong(offset + PAYLOAD + 8));
     }
   }
 
-  /** A released {@code apex backup} retries every error but NOT_ALLOWED until its timeout. */
+  /** {@code apex backup} retries every error but NOT_ALLOWED until its timeout. */
   private @Nullable String tearingProblem(long client) {
     return client != SnapshotOffer.POINT_IN_TIME && maps.map().policy().crossPartitionTransactions()
         ? ErrorCause.NOT_ALLOWED.message(
@@ -121,27 +116,21 @@ public final class BackupRequests implements CommandHandler {
   }
 
   /** Offers the newest snapshot if it includes an entry; otherwise asks for a newer one. */
-  private void save(Request request, GroupService service, long version, boolean takesTables) {
+  private void save(Request request, GroupService service, long version) {
     if (!serves(request)
         || answers.refuses(request, LostKeys.errorOfAny(service.state().engine()))) {
       return;
     }
     long group = service.number();
     SnapshotHeader newest = snapshots.newest(group);
-    // A client that predates SSTables would mistake the manifest for the data.
-    boolean mayHaveRows = tables.saved(group) == null || tables.hasManifest(group);
     boolean isSaved =
         newest != null && newest.version() >= version && !snapshots.files().isDamaged(group);
-    if (isSaved && (takesTables || !mayHaveRows)) {
+    if (isSaved) {
       offer(request, group);
     } else if (service.raft().view().replica() == 0) {
       answers.error(request, "BUSY: this node has no replica of group " + group);
     } else if (service.version() < version) {
       answers.error(request, "BUSY: this node has not applied entry " + version + " yet");
-    } else if (!takesTables
-        && !service.raft().view().isLoading()
-        && (tables.hasManifest(group) || service.state().engine().mayWait())) {
-      flat.save(request, service, version);
     } else if (snapshots.request(clock.nowNanos(), group)) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
     } else {
@@ -162,10 +151,6 @@ public final class BackupRequests implements CommandHandler {
   /** Answers with a piece when it was read; the body is a valid FETCH of a group that is here. */
   private void fetch(Request request, ByteBuffer frame, int body) {
     if (!serves(request)) {
-      return;
-    }
-    if (LegacyBackup.isSequence(Fetch.sequence(frame, body))) {
-      flat.fetch(request, frame, body);
       return;
     }
     Request waiting = new Request();

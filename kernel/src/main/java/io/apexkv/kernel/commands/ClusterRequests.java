@@ -34,12 +34,10 @@ public final class ClusterRequests implements CommandHandler {
   private final Gossip gossip;
   private final Liveness.Seen seen;
   private final int programLevel;
-  private final Runnable beginMapGroup;
   private final Supplier<HandshakeClaim> claim;
 
   /**
    * @param programLevel the highest cluster level that this node allows
-   * @param beginMapGroup creates group 0 on this node, unless it exists
    */
   public ClusterRequests(
       KernelClock clock,
@@ -50,7 +48,6 @@ public final class ClusterRequests implements CommandHandler {
       Gossip gossip,
       Liveness.Seen seen,
       int programLevel,
-      Runnable beginMapGroup,
       Supplier<HandshakeClaim> claim) {
     this.clock = clock;
     this.life = life;
@@ -60,7 +57,6 @@ public final class ClusterRequests implements CommandHandler {
     this.gossip = gossip;
     this.seen = seen;
     this.programLevel = programLevel;
-    this.beginMapGroup = beginMapGroup;
     this.claim = claim;
   }
 
@@ -99,7 +95,6 @@ public final class ClusterRequests implements CommandHandler {
     } else if (!life.isServing()) {
       answers.error(request, life.refusal());
     } else {
-      beginMapGroup.run();
       GroupService leader = routes.lead(request, ClusterMap.GROUP, false, frame, offset, length);
       if (leader != null) {
         answers.refuses(request, maps.change(request, leader, change, seen));

@@ -15,7 +15,6 @@ import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,8 +139,6 @@ public final class CutRequests implements CommandHandler {
       answers.error(request, "UNSUPPORTED: requests for backups are not forwarded");
     } else if (!life.isServing()) {
       answers.error(request, life.refusal());
-    } else if (!maps.map().allows(FeatureGate.CONSISTENT_BACKUPS)) {
-      answers.error(request, "UNSUPPORTED: a point-in-time backup needs level 3");
     } else {
       return true;
     }

@@ -21,7 +21,6 @@ import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.LongTransaction;
 import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.txn.ReadCoordinator;
 import io.apexkv.kernel.txn.TxnCoordinator;
@@ -31,7 +30,6 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
@@ -125,13 +123,6 @@ public final class KeyRequests implements CommandHandler {
   private void read(Request request, ByteBuffer frame, int offset, int length) {
     request.allowsStale = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_STALE) != 0;
     request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
-    if (request.wantsLength && !maps.map().allows(FeatureGate.LENGTH_READS)) {
-      ByteBuffer plain =
-          KeySpan.copyOf(frame, offset, length); // an older leader may reject the flag
-      ClientFrame.removeFlag(plain, 0, ClientFrame.FLAG_LENGTH);
-      read(request, plain, 0, length);
-      return;
-    }
     if (answers.refuses(
         request, parse(request.command, frame, offset + PAYLOAD, length - PAYLOAD))) {
       return;
@@ -176,8 +167,8 @@ public final class KeyRequests implements CommandHandler {
 
   /** Its results stay on the client's node, so it is never forwarded. */
   private void longRead(Request request, ByteBuffer frame, int offset, int length) {
-    if (!maps.map().allows(FeatureGate.CROSS_PARTITION_READS) || request.forwarded()) {
-      answers.error(request, "UNSUPPORTED: LONG_READ needs level 4; use READ_TXN");
+    if (request.forwarded()) {
+      answers.error(request, "UNSUPPORTED: LONG_READ is not forwarded");
     } else if (length == PAYLOAD) {
       readCoordinator.sendNextPiece(request);
     } else {
@@ -190,7 +181,6 @@ public final class KeyRequests implements CommandHandler {
     if (answers.refuses(
             request, clauses.parse(frame, offset + PAYLOAD, length - PAYLOAD, maxValueBytes))
         || answers.refuses(request, sizeProblem("READ_TXN", length - PAYLOAD))
-        || answers.refuses(request, levelProblem(clauses))
         || answers.refuses(request, partitionsProblem(clauses))) {
       return;
     }
@@ -214,11 +204,6 @@ public final class KeyRequests implements CommandHandler {
     }
   }
 
-  /** Whether a cross-partition transaction runs without two-phase commit. */
-  private boolean isLockFree(Clauses clauses) {
-    return clauses.isReadOnly() && maps.map().allows(FeatureGate.CROSS_PARTITION_READS);
-  }
-
   /**
    * Any node can coordinate a read. A library is redirected, so that it leaves an isolated node.
    */
@@ -235,7 +220,7 @@ public final class KeyRequests implements CommandHandler {
   private void coordinate(Request request, Clauses clauses, int offset, int length) {
     request.isCoordinated = true;
     request.keyHash = Placement.hash(clauses.buffer(), clauses.keyOffset(0), clauses.keyLength(0));
-    if (isLockFree(clauses)) {
+    if (clauses.isReadOnly()) {
       readAcross(request, clauses, offset, length);
       return;
     }
@@ -249,8 +234,7 @@ public final class KeyRequests implements CommandHandler {
 
   private void beginTwoPhase(
       Request request, GroupService group, TxnDecision.Command command, Clauses clauses) {
-    coordinator.begin(
-        request, group, command, clauses, maps.map().allows(FeatureGate.FUSED_COMMIT));
+    coordinator.begin(request, group, command, clauses);
   }
 
   private void countKeys(Request request, ByteBuffer frame, int offset, int length) {
@@ -274,7 +258,7 @@ public final class KeyRequests implements CommandHandler {
       answers.error(request, "WRONG_GROUP: the key is in group " + groupNumber);
       return;
     }
-    if (spansPartitions && isLockFree(transaction.clauses())) {
+    if (spansPartitions && transaction.clauses().isReadOnly()) {
       readAcross(request, transaction.clauses(), offset, length); // a retry reads again
       return;
     }
@@ -340,8 +324,7 @@ public final class KeyRequests implements CommandHandler {
   /** A LONG_TXN reserves no memory, because its stored parts already have. */
   private void longTransaction(Request request, ByteBuffer frame, int offset, int length) {
     int payload = offset + PAYLOAD;
-    int level = maps.map().level();
-    if (answers.refuses(request, LongTxn.problem(frame, payload, length - PAYLOAD, level))
+    if (answers.refuses(request, LongTxn.problem(frame, payload, length - PAYLOAD))
         || answers.refuses(request, parse(ClientCommand.GET, frame, payload, LongTxn.PARTS))) {
       return;
     }
@@ -428,8 +411,7 @@ public final class KeyRequests implements CommandHandler {
       return operation.parse(code, frame, offset, length, maxValueBytes);
     }
     String problem = transaction.parse(frame, offset, length);
-    problem = problem == null ? partitionsProblem(transaction.clauses()) : problem;
-    return problem == null ? levelProblem(transaction.clauses()) : problem;
+    return problem == null ? partitionsProblem(transaction.clauses()) : problem;
   }
 
   /** Sets {@link #spansPartitions}; returns the error for the client, or null. */
@@ -439,7 +421,7 @@ public final class KeyRequests implements CommandHandler {
       return null;
     }
     if (clauses.count() > Clauses.MOST
-        && !(isLockFree(clauses) && maps.map().policy().crossPartitionTransactions())) {
+        && !(clauses.isReadOnly() && maps.map().policy().crossPartitionTransactions())) {
       return clauses.groupsProblem(placement);
     }
     if (!maps.map().policy().crossPartitionTransactions()) {
@@ -448,12 +430,6 @@ public final class KeyRequests implements CommandHandler {
           : clauses.groupsProblem(placement) + (clauses.needsOnePartition() ? "" : POLICY_HINT);
     }
     return clauses.needsOnePartition() ? ErrorCause.LEASE_ACROSS_PARTITIONS.message() : null;
-  }
-
-  private @Nullable String levelProblem(Clauses clauses) {
-    return !maps.map().allows(FeatureGate.LENGTH_READS) && clauses.readsLength()
-        ? "UNSUPPORTED: a transaction reads lengths only from level 3 on; use GET"
-        : null;
   }
 
   /** The group of the parsed request. A transaction belongs to its first key's group. */

@@ -19,7 +19,6 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Configuration;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.SalvageCounts;
 import java.nio.ByteBuffer;
@@ -39,7 +38,6 @@ public final class RescueRequests implements CommandHandler {
   private final TraceQueue traces;
   private final Answers answers;
   private final LogView log;
-  private final Runnable beginMapGroup;
   private final GroupServices groups;
   private final MapService maps;
   private final Salvages salvages;
@@ -53,8 +51,7 @@ public final class RescueRequests implements CommandHandler {
       GroupServices groups,
       MapService maps,
       Salvages salvages,
-      LogView log,
-      Runnable beginMapGroup) {
+      LogView log) {
     this.config = config;
     this.clock = clock;
     this.life = life;
@@ -64,7 +61,6 @@ public final class RescueRequests implements CommandHandler {
     this.maps = maps;
     this.salvages = salvages;
     this.log = log;
-    this.beginMapGroup = beginMapGroup;
   }
 
   @Override
@@ -131,9 +127,7 @@ public final class RescueRequests implements CommandHandler {
   }
 
   private int salvageFlags(GroupService group) {
-    return group.number() != ClusterMap.GROUP && maps.map().allows(FeatureGate.SALVAGE)
-        ? salvages.snapshotFlags(group)
-        : 0;
+    return group.number() != ClusterMap.GROUP ? salvages.snapshotFlags(group) : 0;
   }
 
   private void refound(
@@ -146,8 +140,6 @@ public final class RescueRequests implements CommandHandler {
     String refusal =
         id == ClusterMap.GROUP ? problemOfMapGroup(lost, damaged) : problemOfPartition(id);
     if (refusal == null) {
-      beginMapGroup.run();
-      int level = maps.map().level();
       GroupService group = groups.get(id);
       long sure = sureVersion(id, group);
       refusal =
@@ -160,7 +152,7 @@ public final class RescueRequests implements CommandHandler {
               : group
                   .raft()
                   .rescue()
-                  .refound(clock.nowNanos(), clock.wallMillis(), term, level, sure, List.of());
+                  .refound(clock.nowNanos(), clock.wallMillis(), term, sure, List.of());
     }
     if (refusal == null) {
       traces.add(Trace.REFOUNDED, id, term, groups.get(id).raft().view().lastIndex());
@@ -189,11 +181,7 @@ public final class RescueRequests implements CommandHandler {
         return "server " + server + " answers, so it is not lost";
       }
     }
-    GroupService group = groups.find(ClusterMap.GROUP);
-    Configuration now =
-        group == null
-            ? config.firstConfiguration(ClusterMap.GROUP)
-            : group.raft().view().configuration();
+    Configuration now = groups.get(ClusterMap.GROUP).raft().view().configuration();
     List<Integer> absent = new ArrayList<>(lost);
     absent.addAll(damaged);
     return LostMajority.survives(now.rows(), absent)

@@ -21,7 +21,6 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -99,7 +98,7 @@ public final class RevisionRequests implements CommandHandler {
       return;
     }
     GroupService group = routes.lead(request, RevisionKeys.GROUP, true, frame, offset, length);
-    if (group != null && !answers.refuses(request, levelProblem(frame, offset + PAYLOAD))) {
+    if (group != null) {
       group.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
     }
   }
@@ -130,7 +129,6 @@ public final class RevisionRequests implements CommandHandler {
     GroupService group = routes.lead(request, RevisionKeys.GROUP, false, frame, offset, length);
     if (group == null
         || keys.isAnswered(request, group, head, 0)
-        || answers.refuses(request, levelProblem(frame, offset + partsAt))
         || answers.refuses(request, LostKeys.errorOf(group.state().engine(), parsed))
         || answers.refuses(request, rejectionReason(group))) {
       return;
@@ -154,23 +152,7 @@ public final class RevisionRequests implements CommandHandler {
     group.writes().add(request, proposal, growth(group).andSession(sessionBytes));
   }
 
-  private @Nullable String levelProblem(ByteBuffer frame, int payload) {
-    if (RevisionRequest.needsLevel4(frame, payload)
-        && !maps.map().allows(FeatureGate.LEASE_GUARDS)) {
-      return "BUSY: lease guards and HOLD need level 4; if this lasts, see 'apex server list'";
-    }
-    return RevisionRequest.needsLevel3(frame, payload)
-            && !maps.map().allows(FeatureGate.RANGE_TALLIES)
-        ? "UNSUPPORTED: COMPARE and TALLY need level 3; send the transaction without them"
-        : null;
-  }
-
-  /** A keyspace that exists proves the level, also while this node has no map yet. */
   private @Nullable String rejectionReason(GroupService group) {
-    if (!maps.map().allows(FeatureGate.HISTORY_KEYSPACES)
-        && (group.raft().view().isLoading() || !group.state().hasRevisions())) {
-      return "BUSY: keyspaces with history need level 2; if this lasts, see 'apex server list'";
-    }
     ByteRange name = parsed.clause().key();
     if (parsed.clause().kind() == RevisionClause.CREATE
         && maps.map().keyspaces().named(name.buffer(), name.offset(), name.length()) != null) {

@@ -13,7 +13,6 @@ import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 
 /** Handles SALVAGE. It is never forwarded or held, because the group's log may be blocked. */
@@ -67,9 +66,6 @@ public final class SalvageRequests implements CommandHandler {
 
   /** Returns the error, or null if the entry is appended. */
   private @Nullable String propose(GroupService group, Salvage salvage) {
-    if (!maps.map().allows(FeatureGate.SALVAGE)) {
-      return "REFUSED: SALVAGE needs level 3; upgrade all servers, without --hold-level";
-    }
     if (!group.raft().isLeader() || group.raft().view().replica() != salvage.replica()) {
       return "NO_LEADER: that replica does not lead group " + group.number() + " on this node";
     }

@@ -106,7 +106,7 @@ public final class SessionRequests implements CommandHandler {
       return;
     }
     GroupService group = routes.lead(request, named.number(), false, frame, offset, length);
-    int atMost = group == null ? 0 : group.newSessions().atMost(users.supportsQuotas() ? id : 0);
+    int atMost = group == null ? 0 : group.newSessions().atMost(id);
     if (group != null
         && !answers.refuses(request, group.newSessions().rejectionReason(atMost, id))) {
       int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());

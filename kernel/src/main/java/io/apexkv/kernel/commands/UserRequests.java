@@ -2,7 +2,6 @@ package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.map.ClusterMap;
@@ -18,7 +17,6 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 
 /** Reads and replaces the user table: GET_USERS and SET_USERS. */
@@ -85,7 +83,7 @@ public final class UserRequests implements CommandHandler {
       return;
     }
     GroupService leader =
-        answers.refuses(request, rejectionReason())
+        answers.refuses(request, life.isServing() ? null : life.refusal())
             ? null
             : routes.lead(request, ClusterMap.GROUP, false, frame, offset, length);
     if (leader == null) {
@@ -98,22 +96,10 @@ public final class UserRequests implements CommandHandler {
     }
     UserTable reported = users.report().table(); // that of lost users may have no admin
     String problem = next.equals(reported) ? "" : UserRules.problem(reported, next);
-    problem = problem.isEmpty() ? UserRules.problemOfLevel(next, maps.map().level()) : problem;
     if (problem.isEmpty()) {
       leader.writes().add(request, users.proposal(frame, table, bytes), new MemoryDemand());
     } else {
       answers.error(request, "REFUSED: " + problem);
     }
-  }
-
-  /** Users need level 2: an older release would store the table, but not enforce it. */
-  private @Nullable String rejectionReason() {
-    if (!life.isServing()) {
-      return life.refusal();
-    }
-    int level = maps.map().level();
-    return FeatureGate.USERS.isOpenAt(level)
-        ? null
-        : "UNSUPPORTED: users need level 2, but the cluster is at level " + level;
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.FeatureGate;
@@ -15,7 +16,8 @@ import java.util.List;
  *
  * @param highestServer the highest id that any server ever had
  * @param highestReplica the highest id that any replica ever had
- * @param level of the oldest program that may run in the cluster; 0 until it is upgraded
+ * @param level of the oldest program that may run in the cluster. A stored map may have one below
+ *     {@link ClusterLevel#OLDEST}
  * @param servers ascending by id
  * @param assignments by group, from group 0 on
  * @param keyspaces the quorum keyspaces; the groups hold the linearizable one
@@ -35,18 +37,13 @@ public record ClusterMap(
    *
    * @param copies replicas of each partition, as far as there are servers
    * @param deadAfterMillis how long a server may be dead before its replicas are rebuilt elsewhere
-   * @param minVoters in a group of up to this size all replicas vote, even if their number is even.
-   *     A value above 0 needs level 3
-   * @param flags a bit set, which needs level 3. {@link MapChange.SetPolicy} does not change it,
-   *     because older clients do not know it
+   * @param minVoters in a group of up to this size all replicas vote, even if their number is even
+   * @param flags a bit set. {@link MapChange.SetPolicy} does not change it
    * @param voters if not empty, exactly the replicas on these servers vote, in each group that has
-   *     at least {@code minVoters} such replicas, and at least one. It needs level 4
+   *     at least {@code minVoters} such replicas, and at least one
    */
   public record Policy(
       int copies, long deadAfterMillis, int minVoters, int flags, List<Integer> voters) {
-
-    /** The flag of a cluster that keeps the placement rules of level 2: see {@link Zones}. */
-    static final int LEGACY_PLACEMENT = 2;
 
     public static final int DEFAULT_COPIES = 3;
     public static final int MAX_COPIES = 9;
@@ -56,6 +53,7 @@ public record ClusterMap(
     /** A year. */
     public static final long MAX_DEAD_AFTER_MILLIS = 365L * 24 * 3_600_000;
 
+    /** The only flag. Stored maps may also have bit 1, which means nothing. */
     static final int CROSS_PARTITION_TRANSACTIONS = 1;
 
     public Policy {
@@ -154,7 +152,7 @@ public record ClusterMap(
         founders.get(founders.size() - 1).node(),
         Configuration.FIRST_GIVEN_ID - 1,
         new Policy(copies, Policy.DEFAULT_DEAD_AFTER_MILLIS),
-        0,
+        ClusterLevel.OLDEST,
         servers,
         assignments,
         KeyspaceTable.NONE,
@@ -289,7 +287,7 @@ public record ClusterMap(
 
   /** Whether the cluster's level has a feature. */
   public boolean allows(FeatureGate gate) {
-    return gate.isOpenAt(level);
+    return gate.isOpenAt(Math.max(level, ClusterLevel.OLDEST));
   }
 
   public ClusterMap withLevel(int newLevel) {

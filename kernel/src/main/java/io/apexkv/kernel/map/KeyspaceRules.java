@@ -1,7 +1,6 @@
 package io.apexkv.kernel.map;
 
 import io.apexkv.kernel.map.MapRules.Verdict;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -88,7 +87,7 @@ final class KeyspaceRules {
       return new Verdict(map, "");
     }
     List<String> names = new ArrayList<>(table.droppedNames());
-    if (map.allows(FeatureGate.DROPPED_NAMES) && !names.contains(dropped.name())) {
+    if (!names.contains(dropped.name())) {
       names.add(dropped.name());
     }
     return new Verdict(map.with(table.without(id).withDroppedNames(names)), "");

@@ -58,7 +58,7 @@ public sealed interface MapChange {
   /** Sets what the cluster does by itself. */
   record SetPolicy(ClusterMap.Policy policy) implements MapChange {}
 
-  /** Lets transactions span partitions. It needs level 3, and cannot be undone. */
+  /** Lets transactions span partitions. It cannot be undone. */
   record EnableCrossPartitionTransactions() implements MapChange {}
 
   /** Adds a quorum keyspace. It gets the next id, and its copies a moment later. */

@@ -6,7 +6,6 @@ import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.ServerRow.State;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -87,9 +86,7 @@ public final class MapRules {
       return noSuchServer(map, move.server());
     }
     String problem = problemOfAddress(move.address());
-    if (!map.allows(FeatureGate.ADDRESS_CHANGES)) {
-      problem = "addresses can change from level 2 on; upgrade all servers";
-    } else if (server.state() == State.LOST) {
+    if (server.state() == State.LOST) {
       problem = "server " + server.id() + " was declared lost; let it join as a new server";
     }
     return !problem.isEmpty() || server.address().equals(move.address())
@@ -262,10 +259,6 @@ public final class MapRules {
   }
 
   private static Verdict enableTransactions(ClusterMap map) {
-    if (!map.allows(FeatureGate.CROSS_PARTITION_TRANSACTIONS)) {
-      return new Verdict(
-          map, "cross-partition transactions need level 3; start and upgrade all servers");
-    }
     Policy policy = map.policy().withCrossPartitionTransactions();
     return granted(policy.equals(map.policy()) ? map : map.with(policy));
   }
@@ -274,12 +267,6 @@ public final class MapRules {
     if (policy.copies() < 1 || policy.copies() > Policy.MAX_COPIES) {
       return new Verdict(
           map, "expected 1 to " + Policy.MAX_COPIES + " copies, but got " + policy.copies());
-    }
-    if (policy.minVoters() > 0 && !map.allows(FeatureGate.MIN_VOTERS)) {
-      return new Verdict(map, "a minimum of voters needs level 3; upgrade all servers");
-    }
-    if (!policy.voters().isEmpty() && !map.allows(FeatureGate.LEARNERS)) {
-      return new Verdict(map, "a list of voters needs level 4; upgrade all servers");
     }
     if (policy.voters().size() > Config.MAX_SERVERS) {
       return new Verdict(map, "expected at most " + Config.MAX_SERVERS + " voters");

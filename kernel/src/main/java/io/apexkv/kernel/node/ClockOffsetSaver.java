@@ -7,7 +7,6 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.NodeClock;
 import io.apexkv.kernel.store.superblock.Superblock.HardState;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -54,7 +53,6 @@ final class ClockOffsetSaver {
 
   /** Passes the saved offsets to the groups. */
   void recovered(long nowNanos) {
-    followLevel();
     for (HardState row : wal.notes().hardStates()) {
       Group group = groups.find(row.group());
       if (group != null && row.clockMillis() != HardState.NO_CLOCK && !skipsDowntime) {
@@ -65,11 +63,10 @@ final class ClockOffsetSaver {
 
   /** Saves changed offsets. Runs before the log is staged. */
   void flush(long nowNanos) {
-    followLevel();
     long skewNowMillis = clock.wallMillis() - nowNanos / NANOS_PER_MILLI;
     boolean hasJumped = Math.abs(skewNowMillis - skewMillis) > MARGIN_MILLIS / 2;
     boolean hasNews = clock.takeNewLeader();
-    if (clock.isRealTime() && (hasNews || hasJumped || nowNanos >= checkAtNanos)) {
+    if (hasNews || hasJumped || nowNanos >= checkAtNanos) {
       skewMillis = skewNowMillis;
       checkAtNanos = nowNanos + CHECK_NANOS;
       save(nowNanos, hasNews);
@@ -78,15 +75,6 @@ final class ClockOffsetSaver {
 
   long nextDeadlineNanos() {
     return checkAtNanos;
-  }
-
-  private void followLevel() {
-    if (wal.notes().allows(FeatureGate.REAL_TIME)) {
-      clock.beginRealTime();
-    }
-    if (wal.notes().allows(FeatureGate.BOUNDED_EXPIRY)) {
-      clock.enableTickHorizons();
-    }
   }
 
   /**

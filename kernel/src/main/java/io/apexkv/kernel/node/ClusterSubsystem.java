@@ -45,7 +45,7 @@ final class ClusterSubsystem {
     Groups groups = raft.groups;
     MapService maps = replicas.maps;
     gossip = new Gossip(config.cluster(), config.node(), config.timing().gossip(), node.seed());
-    levels = new Levels(config, level, wal, outbox);
+    levels = new Levels(config, level, traces, outbox);
     liveness =
         new ServerLiveness(
             config.node(),
@@ -65,9 +65,7 @@ final class ClusterSubsystem {
             config, node.life(), traces, wal, maps, rollbackGuard, levels, ending);
     Hosting hosting =
         new Hosting(config, traces, groups, replicas.maker, wal, storage.snapshots, raft.transfers);
-    keeper =
-        new MapKeeper(
-            config, clock, groups, replicas.maker, outbox, maps, replicas.keyspaces, liveness);
+    keeper = new MapKeeper(config, clock, groups, outbox, maps, replicas.keyspaces, liveness);
     membership =
         new Membership(
             config,

@@ -23,7 +23,6 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.wal.LogLimit;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayDeque;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -236,8 +235,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
 
   /** Free space, minus that for a superblock file being replaced; may be negative. */
   private long freeBytes() {
-    long dueBytes =
-        (wal.notes().allows(FeatureGate.DISK_FORMAT_5) ? 2L : 1L) * Superblock.FILE_BYTES;
+    long dueBytes = 2L * Superblock.FILE_BYTES;
     return space.freeBytes() - Math.max(0, dueBytes - space.bytes(FileId.Kind.SUPERBLOCK));
   }
 
@@ -324,8 +322,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
   }
 
   private boolean mayAddBallast() {
-    return wal.notes().allows(FeatureGate.BALLAST)
-        && wal.writtenBytes() >= FIRST_BALLAST_AT_BYTES
+    return wal.writtenBytes() >= FIRST_BALLAST_AT_BYTES
         && nowNanos >= ballastAtNanos
         && life.isServing();
   }

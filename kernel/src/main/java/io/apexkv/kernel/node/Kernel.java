@@ -39,13 +39,11 @@ import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.EngineFactory;
-import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Opinion;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +101,6 @@ public final class Kernel implements Inputs {
   private final Wal wal;
   private final Groups groups;
   private final LogParking parking;
-  private final Relocation relocation;
   private final ClockOffsetSaver clocks;
   private final PeerEvents peers;
   private final LogEndCheckpoint logEnd = new LogEndCheckpoint();
@@ -122,7 +119,7 @@ public final class Kernel implements Inputs {
     this(config, seed, host, engines, Compatibility.PROGRAM_LEVEL);
   }
 
-  /** The kernel of a program with another level, for tests of upgrades. */
+  /** The kernel of a program with a higher level, for tests of upgrades. */
   public Kernel(Config given, long seed, Host host, EngineFactory engines, int level) {
     pools = MemoryPools.of(given);
     config = given.with(pools.memory());
@@ -139,8 +136,6 @@ public final class Kernel implements Inputs {
     repair = new RepairSubsystem(node, storage, raft, replicas, events);
     cluster = new ClusterSubsystem(node, storage, raft, replicas, level, events);
     frontend = new RequestSubsystem(node, storage, raft, clients, replicas, repair, cluster);
-    relocation =
-        new Relocation(config.timing(), traces, groups, wal, storage.snapshots, storage.diskWatch);
     clocks = new ClockOffsetSaver(groups, wal);
     parking =
         new LogParking(
@@ -154,7 +149,7 @@ public final class Kernel implements Inputs {
             repairs,
             storage.diskSpace);
     peers = new PeerEvents(node, storage, raft, clients, replicas, repair, cluster, frontend);
-    for (int group = 1; group <= config.groups(); group++) {
+    for (int group = 0; group <= config.groups(); group++) {
       replicas.maker.group(group);
     }
   }
@@ -327,7 +322,7 @@ public final class Kernel implements Inputs {
     }
     if (!cluster.ending.hasBegun()) {
       repair.logDoubt.flush(nowNanos);
-      freeLog(nowNanos);
+      parking.flush();
       followMap(nowNanos);
       repair.flush(nowNanos);
     }
@@ -361,15 +356,6 @@ public final class Kernel implements Inputs {
     }
   }
 
-  /** Older programs can't read parked files. */
-  private void freeLog(long nowNanos) {
-    if (wal.notes().allows(FeatureGate.LOG_PARKING)) {
-      parking.flush();
-    } else {
-      relocation.stage(nowNanos);
-    }
-  }
-
   private void followMap(long nowNanos) {
     String problem = cluster.membership.problem();
     if (problem.isEmpty()) {
@@ -400,6 +386,7 @@ public final class Kernel implements Inputs {
     if (!cluster.ending.hasBegun()) {
       deadline = Math.min(deadline, repair.nextDeadlineNanos());
       deadline = Math.min(deadline, cluster.membership.nextDeadlineNanos());
+      deadline = Math.min(deadline, cluster.rollbackGuard.nextDeadlineNanos());
       deadline = Math.min(deadline, logEnd.nextDeadlineNanos());
       deadline = Math.min(deadline, peers.links.nextDeadlineNanos());
     }
@@ -441,7 +428,7 @@ public final class Kernel implements Inputs {
     return replicas.users;
   }
 
-  /** A read-only view of a group: 1 to the number of groups, or 0 if {@link #hasMapGroup}. */
+  /** A read-only view of a group: 0 to the number of groups. */
   public GroupView view(long group) {
     return groups.group(group).view();
   }
@@ -648,10 +635,8 @@ public final class Kernel implements Inputs {
     }
 
     @Override
-    public void stateLost(long group, String damage) {
-      if (!repair.stateRepair.discardState(DamagedPart.SNAPSHOT, group, 0)) {
-        halt(HaltReason.DAMAGE, damage + ". " + Damage.ADVICE);
-      }
+    public void stateLost(long group) {
+      repair.stateRepair.discardState(DamagedPart.SNAPSHOT, group, 0);
     }
 
     @Override
@@ -720,11 +705,6 @@ public final class Kernel implements Inputs {
       if (from == Role.LEADER) {
         replicas.appliers.leadershipLost(group);
       }
-    }
-
-    @Override
-    public void mapGroupBegan() {
-      replicas.maker.group(ClusterMap.GROUP);
     }
 
     @Override

@@ -73,7 +73,7 @@ final class LogParking implements ParkedFiles.Listener {
     segmentBytes = config.limits().walSegmentBytes();
   }
 
-  /** Begins the next file, if one is due. The directory is at level 2. */
+  /** Begins the next file, if one is due. */
   void flush() {
     boolean isDue = clock.nowNanos() >= checkAtNanos || wal.writtenBytes() >= checkAtBytes;
     if (!isDue || wal.parked().isWriting() || wal.isHeld()) {
@@ -133,7 +133,8 @@ final class LogParking implements ParkedFiles.Listener {
       return false;
     }
     repairs.found(DamagedPart.PARKED, group, broken.file(), broken.offset());
-    return stateRepair.discardState(DamagedPart.PARKED, group, 0);
+    stateRepair.discardState(DamagedPart.PARKED, group, 0);
+    return true;
   }
 
   @Override

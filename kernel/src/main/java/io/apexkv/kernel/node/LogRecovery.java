@@ -187,7 +187,7 @@ final class LogRecovery implements RecoverySink {
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       GroupView view = groups.at(place).view();
       if (needsSnapshot(view) && snapshots.newest(view.group()) == null && !view.isStateLost()) {
-        lostBeginning(view.group(), view.firstIndex());
+        lostBeginning(view.group());
       }
     }
 
@@ -217,30 +217,19 @@ final class LogRecovery implements RecoverySink {
       groups.snapshotArrived(
           clock.nowNanos(), group, index, term, newest.logTimeMillis(), newest.configuration());
     } else if (start == LogStart.GAP) {
-      lostBeginning(group, groups.group(group).view().firstIndex());
+      lostBeginning(group);
     } else if (start != LogStart.STAYS) {
       lostEnd(newest);
     }
   }
 
   /** A parked file is lost; or the newest snapshot is, so that an older one or none counts. */
-  private void lostBeginning(long group, long firstIndex) {
+  private void lostBeginning(long group) {
     groups.group(group).recovery().beginningLost();
-    if (parking.repairsGap(group)) {
-      return;
-    }
-    if (stateRepair.discardState(DamagedPart.SNAPSHOT, group, 0)) {
+    if (!parking.repairsGap(group)) {
+      stateRepair.discardState(DamagedPart.SNAPSHOT, group, 0);
       snapshots.files().lostNewest(group);
-      return;
     }
-    owner.halt(
-        HaltReason.DAMAGE,
-        "the log of group "
-            + group
-            + " begins at index "
-            + firstIndex
-            + ", but there is no snapshot of what was before. "
-            + Damage.ADVICE);
   }
 
   /** A local snapshot gets its header only when the log is durable up to its index. */

@@ -8,7 +8,6 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.peer.PeerLinks;
 import io.apexkv.kernel.peer.PeerListener;
 import io.apexkv.kernel.peer.PeerRouter;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -81,8 +80,7 @@ final class PeerEvents implements PeerListener {
     }
     if (mapVersion != replicas.maps.version()) {
       mapVersion = replicas.maps.version();
-      boolean mayRelay = replicas.maps.map().allows(FeatureGate.RELAYS);
-      servers = mayRelay ? replicas.maps.members() : List.of();
+      servers = replicas.maps.members();
     }
     links.tick(nowNanos, servers);
   }
@@ -108,7 +106,6 @@ final class PeerEvents implements PeerListener {
   @Override
   public void disconnected(int peer) {
     cluster.rollbackGuard.peerDown();
-    cluster.levels.peerDown(peer);
     raft.groups.peerDown(node.clock().nowNanos(), peer);
     clients.peerDown(peer);
     frontend.steps.peerDown(peer);

@@ -117,7 +117,7 @@ final class RepairSubsystem {
   /** Runs after entries are applied and before the log is staged, except during shutdown. */
   void flush(long nowNanos) {
     scrubs.flush(nowNanos);
-    copies.flush(nowNanos, wal.notes().level());
+    copies.flush(nowNanos);
     ranges.flush(nowNanos);
     salvages.flush(nowNanos);
     stateRepair.flush(nowNanos);

@@ -19,7 +19,6 @@ import io.apexkv.kernel.commands.CutRequests;
 import io.apexkv.kernel.commands.Descriptions;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
-import io.apexkv.kernel.commands.LegacyBackupRequests;
 import io.apexkv.kernel.commands.ReadStepRequests;
 import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
@@ -30,7 +29,6 @@ import io.apexkv.kernel.commands.SessionRequests;
 import io.apexkv.kernel.commands.TxnStepRequests;
 import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.GroupServices;
@@ -117,7 +115,6 @@ final class RequestSubsystem {
     intake = new Backpressure(clock, life, node.pools(), admission, forwards, replicas.pace);
     Routes routes = new Routes(life, traces, services, maps, forwards, held, admission, answers);
 
-    Runnable beginMap = () -> replicas.maker.group(ClusterMap.GROUP);
     Metrics metrics = admission.metrics();
     int offered = cluster.levels.offered();
     watches =
@@ -184,7 +181,6 @@ final class RequestSubsystem {
                 maps,
                 storage.snapshots,
                 lsm.transfers(),
-                new LegacyBackupRequests(config.timing(), clock, answers, lsm.legacyBackups()),
                 raft.transfers),
             cuts,
             new ClusterRequests(
@@ -196,19 +192,9 @@ final class RequestSubsystem {
                 cluster.gossip,
                 cluster.liveness,
                 offered,
-                beginMap,
                 cluster.refusals::claim),
             new RescueRequests(
-                config,
-                clock,
-                life,
-                traces,
-                answers,
-                services,
-                maps,
-                repair.salvages,
-                raft.log,
-                beginMap));
+                config, clock, life, traces, answers, services, maps, repair.salvages, raft.log));
     Authorizer guard = new Authorizer(limits, maps, users);
     requests =
         new Requests(
@@ -229,7 +215,7 @@ final class RequestSubsystem {
   void serve(Host host) {
     clients.replies.beginFlush(host);
     clients.forwardAnswers.flush();
-    storage.lsm.poll(node.clock().nowNanos(), storage.wal.notes().durableLevel());
+    storage.lsm.poll(node.clock().nowNanos());
     replicas.appliers.beginFlush();
     replicas.services.flushDamagedReads();
     readSets.flush();

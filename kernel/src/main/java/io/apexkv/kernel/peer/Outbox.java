@@ -64,6 +64,9 @@ public final class Outbox {
     /** Whether the host's connection leads to a boot that has ended. */
     boolean isStale;
 
+    /** Whether the peer may be unable to read anything but POSITION and REFUSED. */
+    boolean isWithheld;
+
     boolean wasUsed;
     @Nullable Tunnel tunnel;
 
@@ -158,6 +161,12 @@ public final class Outbox {
       list();
     }
     return slotOf(peer);
+  }
+
+  /** While a connected peer is withheld, only POSITION and REFUSED find room. */
+  public void withhold(int peer, boolean isWithheld) {
+    Check.that(isUp(peer), "only a connected peer is withheld", peer);
+    slotOf(peer).isWithheld = isWithheld;
   }
 
   /** Frames to the peer take this tunnel from now on; with null, the direct link. */
@@ -264,7 +273,7 @@ public final class Outbox {
   public int room(int peer) {
     Slot slot = slotOf(peer);
     Slot carrier = carrierOf(slot);
-    return room(carrier) - (carrier == slot ? 0 : ENVELOPE_BYTES);
+    return slot.isWithheld ? NO_ROOM : room(carrier) - (carrier == slot ? 0 : ENVELOPE_BYTES);
   }
 
   private int room(Slot slot) {
@@ -311,7 +320,8 @@ public final class Outbox {
     Slot carrier = carrierOf(slot);
     int envelopeBytes = carrier == slot ? 0 : ENVELOPE_BYTES;
     slot.wasUsed = true;
-    if (bodyBytes > room(carrier) - envelopeBytes || !open(carrier)) {
+    boolean isWithheld = slot.isWithheld && kind != PeerFrame.POSITION && kind != PeerFrame.REFUSED;
+    if (isWithheld || bodyBytes > room(carrier) - envelopeBytes || !open(carrier)) {
       return NO_ROOM;
     }
     openTunnel = carrier == slot ? null : slot.tunnel;

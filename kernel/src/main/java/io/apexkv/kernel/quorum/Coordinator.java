@@ -132,7 +132,6 @@ final class Coordinator implements Copies.AnswerSink {
     call.isStampOnly = call.isRead() && !RegisterOp.needsValue(op, 0);
     call.isSent = false;
     call.unrefused = 0;
-    call.isNumbered = out.isNumbering;
     call.refuser = 0;
     call.beganNanos = clock.nowNanos();
     if (lane == 0) {
@@ -189,7 +188,7 @@ final class Coordinator implements Copies.AnswerSink {
     CopyAnswer result = isRead ? read(call, lists, from, answer, buffer, op) : answer;
     if (result.isRefusal()) {
       role.refused |= from;
-      call.unrefused -= comesOnce && call.isNumbered ? 1 : 0;
+      call.unrefused -= comesOnce ? 1 : 0;
       call.rejecting |= answer.isRejection() && role == call.copies ? from : 0;
       if (!isFutile(call)) {
         call.refusal = result;
@@ -365,9 +364,7 @@ final class Coordinator implements Copies.AnswerSink {
   private boolean isRejected(QuorumCall call, PreferenceLists lists) {
     long rejecting = call.rejecting & ~call.copies.answered;
     boolean mayBeRefused =
-        call.isNumbered
-            && call.unrefused > 0
-            && (call.copies.answered | call.standIns.answered) == 0;
+        call.unrefused > 0 && (call.copies.answered | call.standIns.answered) == 0;
     long waitNanos = timing.electionTimeoutNanos() + (mayBeRefused ? timing.overdueNanos() : 0);
     return rejecting != 0
         && !call.isRead()

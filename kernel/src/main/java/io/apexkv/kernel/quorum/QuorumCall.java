@@ -63,9 +63,6 @@ final class QuorumCall {
   /** Its sendings that were not refused. While there is none, a write is stored nowhere. */
   int unrefused;
 
-  /** Whether its frames have {@link FrameDeduplicator}. Otherwise no refusal proves anything. */
-  boolean isNumbered;
-
   /** The copies that have {@linkplain CopyAnswer#isRejection rejected} the write. */
   long rejecting;
 

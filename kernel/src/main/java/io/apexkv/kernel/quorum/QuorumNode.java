@@ -25,7 +25,6 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySchema;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ScanRange;
@@ -320,25 +319,26 @@ public final class QuorumNode {
    */
   public @Nullable String scan(
       Keyspace keyspace, ScanRange range, ScanPageListener listener, int cookie) {
-    return copyMap.placed().containsKey(keyspace.id())
-        ? scans.begin(keyspace.id(), range, listener, cookie)
-        : CallErrors.unplaced(keyspace, copyMap.map().keyspaces());
+    if (!copyMap.placed().containsKey(keyspace.id())) {
+      return CallErrors.unplaced(keyspace, copyMap.map().keyspaces());
+    }
+    scans.begin(keyspace.id(), range, listener, cookie);
+    return null;
   }
 
   /** The answer to GET_KEYSPACES. */
   public KeyspaceReport report() {
-    return report(inventory.holdings(true), neighbours.clocks(), true);
+    return report(inventory.holdings(true), neighbours.clocks());
   }
 
-  private KeyspaceReport report(
-      List<Holding> holdings, List<KeyspaceReport.Clock> clocks, boolean withLead) {
+  private KeyspaceReport report(List<Holding> holdings, List<KeyspaceReport.Clock> clocks) {
     return new KeyspaceReport(
         clock.wallMillis(),
         stamps.last(),
         holdings,
         coordinator.counts(),
         clocks,
-        withLead ? inventory.lead() : KeyspaceReport.Lead.NONE,
+        inventory.lead(),
         copyMap.map().keyspaces().droppedNames().isEmpty() ? 0 : keptMapVersion);
   }
 
@@ -433,7 +433,6 @@ public final class QuorumNode {
   }
 
   private void follow(ClusterMap map) {
-    out.isNumbering = map.allows(FeatureGate.NUMBERED_QUORUM_FRAMES);
     droppedNames.follow(map.keyspaces(), mapVersion);
     copyMap.follow(map, config.node(), clock.nowNanos(), antiEntropy::replace);
   }
@@ -449,8 +448,7 @@ public final class QuorumNode {
     if (clock.nowNanos() >= reportAtNanos && !isIdle) {
       reportAtNanos =
           clock.nowNanos() + config.timing().electionTimeoutNanos() / REPORTS_IN_TIMEOUT;
-      boolean withLead = copyMap.map().allows(FeatureGate.QUORUM_CLOCK_RECOVERY);
-      neighbours.tell(report(inventory.holdings(false), List.of(), withLead));
+      neighbours.tell(report(inventory.holdings(false), List.of()));
     }
     findReachable();
     coordinator.touchAll();

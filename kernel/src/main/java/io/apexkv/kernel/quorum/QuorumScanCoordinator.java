@@ -5,7 +5,6 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -22,10 +21,6 @@ final class QuorumScanCoordinator {
 
   /** A keys-only page may need values for read repair: at most this multiple of the page size. */
   private static final int UNWANTED_VALUES_TIMES = 16;
-
-  private static final String TOO_EARLY =
-      "UNSUPPORTED: a quorum keyspace has scans only from the cluster's level 1 on. Start all"
-          + " servers with this version of ApexKV, and do not hold the level back";
 
   private static final String TOO_SLOW =
       "BUSY: the scan waited too long behind other requests; try again";
@@ -85,18 +80,11 @@ final class QuorumScanCoordinator {
     pageBytes = Math.min(knobs.get(Knob.SCAN_PAGE_BYTES), config.limits().maxValueBytes());
   }
 
-  /**
-   * Queues a page request. Returns an error message, or null if the listener will get the result.
-   */
-  @Nullable
-  String begin(int keyspace, ScanRange parsed, ScanPageListener listener, int cookie) {
-    if (!copyMap.map().allows(FeatureGate.QUORUM_SCANS)) {
-      return TOO_EARLY;
-    }
+  /** Queues a page request. The listener gets the result. */
+  void begin(int keyspace, ScanRange parsed, ScanPageListener listener, int cookie) {
     Page page = new Page(listener, cookie, keyspace, parsed);
     page.beganNanos = clock.nowNanos();
     waiting.addLast(page);
-    return null;
   }
 
   /** Takes LIST; false if it is malformed. */

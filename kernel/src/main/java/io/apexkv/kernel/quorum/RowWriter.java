@@ -18,9 +18,6 @@ final class RowWriter {
 
   final FrameDeduplicator numbers = new FrameDeduplicator();
 
-  /** Frames have numbers from level 2 of the cluster on. Before, they have 0. */
-  boolean isNumbering;
-
   private long lastId;
   private int peer;
   private int kind;
@@ -63,7 +60,7 @@ final class RowWriter {
       return NO_ROOM;
     }
     if (usedBytes == 0) {
-      boolean hasNumber = isNumbering && (kind == PeerFrame.ASK || kind == PeerFrame.ASK_ANSWER);
+      boolean hasNumber = kind == PeerFrame.ASK || kind == PeerFrame.ASK_ANSWER;
       body = outbox.begin(peer, kind, 0, node, peer, hasNumber ? numbers.next(peer) : 0, roomBytes);
       if (body < 0) {
         return NO_ROOM;

@@ -5,7 +5,6 @@ import io.apexkv.kernel.quorum.storage.LocalLog;
 import io.apexkv.kernel.quorum.storage.RegisterOp;
 import io.apexkv.kernel.quorum.storage.Registers;
 import io.apexkv.kernel.quorum.storage.Stamp;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 
 /**
@@ -43,7 +42,6 @@ final class TombstoneAdmission {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     return Stamp.isTombstone(RegisterOp.origin(buffer, op))
         && (kind == RegisterOp.Kind.WRITE || kind == RegisterOp.Kind.REPAIR)
-        && copyMap.map().allows(FeatureGate.TOMBSTONE_ADMISSION)
         && log.isDiskFull();
   }
 

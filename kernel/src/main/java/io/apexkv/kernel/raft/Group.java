@@ -89,7 +89,7 @@ public final class Group {
     readIndex =
         new ReadIndex(
             replicas,
-            new ReadLease(config.timing().readLeases(), node.clock()),
+            new ReadLease(config.timing().readLeases()),
             new ReadIndexTargets(replicas, config.timing().heartbeatNanos()));
     view = new LiveGroupView(group, replicas, hardState, standing, log, readIndex.lease());
     room = node.room();

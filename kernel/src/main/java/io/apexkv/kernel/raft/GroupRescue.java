@@ -6,7 +6,6 @@ import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.EntryCodec;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.LastCampaign;
 import java.util.List;
@@ -55,22 +54,16 @@ public final class GroupRescue {
    * had are gone, and those replicas must never be heard again.
    *
    * <p>The survivors still agree with each other if this one's log is the most up to date of all. A
-   * log with {@code RaftLogHoles} ends before the first one, also in the {@link #report}.
+   * log with {@code RaftLogHoles} ends before the first one, also in the {@link #report}. The
+   * versions of a partition first skip all that the lost entries may have given.
    *
    * @param term above that of every survivor, so that none has another entry of it
-   * @param level of the cluster. From level 2 on, the versions of a partition first skip all that
-   *     the lost entries may have given.
    * @param sureVersion up to which this log is known to be committed
    * @param salvage the entries that must come first if the state is lost; else empty
    * @return null, or why it is refused
    */
   public @Nullable String refound(
-      long nowNanos,
-      long wallMillis,
-      long term,
-      int level,
-      long sureVersion,
-      List<Proposal> salvage) {
+      long nowNanos, long wallMillis, long term, long sureVersion, List<Proposal> salvage) {
     GroupView view = group.view();
     if (view.replica() == Replicas.NONE) {
       return "this server has no replica of group " + view.group();
@@ -93,9 +86,8 @@ public final class GroupRescue {
       log.truncateFrom(view.firstHole());
     }
     Proposal jump = Proposal.jump(wallMillis, log.owesJump() ? Long.MAX_VALUE : sureVersion);
-    boolean jumps = view.group() != ClusterMap.GROUP && FeatureGate.VERSION_BUMPS.isOpenAt(level);
-    int flags =
-        jumps && FeatureGate.REFOUND_DROPS_IMPORTS.isOpenAt(level) ? EntryCodec.DROPS_IMPORTS : 0;
+    boolean jumps = view.group() != ClusterMap.GROUP;
+    int flags = jumps ? EntryCodec.DROPS_IMPORTS : 0;
     boolean fits = true;
     for (Proposal each : salvage) {
       fits = fits && log.append(term, log.lastLogTimeMillis(), each);

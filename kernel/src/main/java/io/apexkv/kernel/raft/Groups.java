@@ -229,13 +229,10 @@ public final class Groups implements PeerReceiver {
     setTimers(nowNanos);
   }
 
-  /** Each group whose first election prefers this node campaigns now. */
-  public void hurry(long nowNanos) {
-    GroupSet all = groups.all();
-    for (int place = all.first(); place >= 0; place = all.next(place)) {
-      groups.at(place).recovery().hurry(nowNanos);
-      active.add(place);
-    }
+  /** If a group's first election prefers this node, it campaigns now. */
+  public void hurry(long nowNanos, long group) {
+    group(group).recovery().hurry(nowNanos);
+    group(group).visitAgain();
   }
 
   // Inputs.

@@ -101,11 +101,11 @@ final class Leadership {
   }
 
   private Proposal ttlResetEntry() {
-    return time.hasTickHorizons() ? Proposal.ttlResetStep() : new Proposal();
+    return time.isOn() ? Proposal.ttlResetStep() : new Proposal();
   }
 
   private void ttlResetEntryAppended(long nowMillis) {
-    if (time.hasTickHorizons()) {
+    if (time.isOn()) {
       outage.stepAppended(log.lastIndex(), nowMillis);
     }
   }

@@ -3,8 +3,9 @@ package io.apexkv.kernel.raft;
 /**
  * Log time: what a leader stamps into its entries, and the only clock that expiry knows.
  *
- * <p>From level 2 on it goes at the pace of the monotonic clock alone ({@link #count}), and {@link
- * LogTimeSync} tells a new leader where to go on. The rest of this is about lower levels.
+ * <p>In a partition it goes at the pace of the monotonic clock alone ({@link #count}), and {@link
+ * LogTimeSync} tells a new leader where to go on. The rest of this is about group 0 and the local
+ * group.
  *
  * <p>There it goes at the pace of the monotonic clock and follows the wall clock from afar: while
  * it is behind that, a tenth faster, and while it is ahead, a tenth slower. So a wall clock that
@@ -58,7 +59,7 @@ final class LogClock {
     return millis == 0 ? stamp(nowNanos, wallMillis) : countedMillis(nowNanos);
   }
 
-  /** The same below level 2. */
+  /** The same in a group that is no partition. */
   long stamp(long nowNanos, long wallMillis) {
     long wall = Math.clamp(wallMillis, 1, LATEST_MILLIS);
     if (millis == 0) {

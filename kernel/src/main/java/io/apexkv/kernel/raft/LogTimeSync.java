@@ -77,14 +77,9 @@ public final class LogTimeSync {
     return outage;
   }
 
-  /** Whether this group's log time is real time. */
+  /** Whether this group's log time is real time: that of a partition is. */
   public boolean isOn() {
-    return isPartition && node.isRealTime();
-  }
-
-  /** Whether a NOOP of this group may have an expiry horizon. */
-  public boolean hasTickHorizons() {
-    return isPartition && node.hasTickHorizons();
+    return isPartition;
   }
 
   /** The log time of an entry that this replica creates now. */

@@ -6,32 +6,10 @@ public final class NodeClock {
   /** Means that no offset between log time and the wall clock is known. */
   public static final long NO_OFFSET = Long.MIN_VALUE;
 
-  private boolean isRealTime;
-  private boolean hasTickHorizons;
-  private boolean hasNewLeader;
+  private boolean hasNewLeader = true;
   private long wallMillis;
 
   NodeClock() {}
-
-  /** Whether log time tracks real time, as it does from cluster level 2 on. */
-  public boolean isRealTime() {
-    return isRealTime;
-  }
-
-  /** Records that the cluster has reached level 2. */
-  public void beginRealTime() {
-    hasNewLeader |= !isRealTime;
-    isRealTime = true;
-  }
-
-  /** Records that the cluster has reached level 3. */
-  public void enableTickHorizons() {
-    hasTickHorizons = true;
-  }
-
-  boolean hasTickHorizons() {
-    return hasTickHorizons;
-  }
 
   /** Sets the wall clock for what follows. */
   public void setWallMillis(long millis) {
@@ -50,7 +28,6 @@ public final class NodeClock {
   }
 
   void heardNewLeader() {
-    beginRealTime(); // a leader may know the level before this node does
     hasNewLeader = true;
   }
 }

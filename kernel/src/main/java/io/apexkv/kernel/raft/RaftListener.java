@@ -11,9 +11,6 @@ public interface RaftListener {
    */
   void roleChanged(Group group, Role from, Role to);
 
-  /** Another server has a replica of group 0, and this one has not begun its own yet. */
-  default void mapGroupBegan() {}
-
   /** Something worth a mark happened; to be given to the host at the next flush. */
   void trace(Trace event, long group, long first, long second);
 }

@@ -2,7 +2,6 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.AppendAnswer;
 import io.apexkv.kernel.wire.Configuration;
@@ -36,9 +35,6 @@ final class RaftMessages {
   }
 
   private @Nullable Group find(long id) {
-    if (id == ClusterMap.GROUP && groups.find(id) == null) {
-      node.listener().mapGroupBegan();
-    }
     return id == Config.LOCAL_GROUP ? null : groups.find(id);
   }
 

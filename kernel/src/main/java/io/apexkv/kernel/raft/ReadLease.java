@@ -16,7 +16,6 @@ final class ReadLease {
   private static final long NO_ROUND = 0;
 
   private final boolean isWanted;
-  private final NodeClock clock;
 
   /** The round on which the lease rests. */
   private long heldRound = NO_ROUND;
@@ -30,16 +29,12 @@ final class ReadLease {
 
   private boolean isGivenUp;
 
-  ReadLease(ReadLeaseMode use, NodeClock clock) {
+  ReadLease(ReadLeaseMode use) {
     isWanted = use == ReadLeaseMode.USED;
-    this.clock = clock;
   }
 
-  /**
-   * Below level 2 a follower may run a program that answers a marked round, and promises nothing.
-   */
   boolean isUsed() {
-    return isWanted && clock.isRealTime() && !isGivenUp;
+    return isWanted && !isGivenUp;
   }
 
   boolean holds(long nowNanos) {

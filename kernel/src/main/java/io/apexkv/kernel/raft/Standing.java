@@ -127,7 +127,7 @@ final class Standing {
     }
     resetElectionTimer(nowNanos);
     // The sole voter of a partition or the map has no leader to wait for. But the first election
-    // of a partition waits for hurry, so that a new cluster has its level before it takes a key.
+    // of a partition waits for hurry, so that a new cluster has its identity before it takes a key.
     boolean isSoleVoter = replicas.isAlone() && group != Config.LOCAL_GROUP;
     if (isSoleVoter && hardState.term() > 0 && !doubt.isInDoubt() && !draining) {
       electionAtNanos = Math.max(nowNanos, promise.endNanos());

@@ -13,7 +13,6 @@ import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.state.PageDigest;
 import io.apexkv.kernel.wire.EntryCodec;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 
 /**
@@ -156,10 +155,7 @@ public final class ConsistencyCheckScheduler {
     ByteBuffer payload =
         PageDigest.payload(isDemanded, pass.isRestartPending ? PageDigest.NO_KEY : pass.nextKey);
     Proposal check = new Proposal().set(EntryCodec.CHECK, payload, 0, payload.capacity());
-    boolean isAppended =
-        raft.isLeader()
-            && maps.map().allows(FeatureGate.CONSISTENCY_CHECKS)
-            && service.gate().appendTick(check);
+    boolean isAppended = raft.isLeader() && service.gate().appendTick(check);
     pass.awaitedIndex = isAppended ? raft.view().lastIndex() : 0;
     pass.isDemanded = isDemanded && isAppended;
     pass.awaitedTerm = raft.view().term();

@@ -204,7 +204,7 @@ public final class ConsistencyChecker implements PeerReceiver, PageDigest.Listen
       int group = outvoted.remove();
       if (groups.group(group).view().replica() != 0) {
         repairs.found(DamagedPart.STATE, group, null, 0);
-        stateRepair.discardState(DamagedPart.STATE, group, 0); // a CHECK proves level 2
+        stateRepair.discardState(DamagedPart.STATE, group, 0);
       }
     }
   }

@@ -61,10 +61,7 @@ public final class EpochAdvancer implements PeerReceiver {
   /** Whether this node's map has new epochs. If not, this asks for them when that is due. */
   boolean await(long nowNanos, long ownBootId) {
     bootId = ownBootId;
-    Group group = groups.find(ClusterMap.GROUP);
-    if (group == null) {
-      return false;
-    }
+    Group group = groups.group(ClusterMap.GROUP);
     GroupView view = group.view();
     long decided = Math.min(index, view.commitIndex());
     if (index > 0

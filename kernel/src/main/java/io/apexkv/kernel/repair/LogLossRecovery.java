@@ -15,7 +15,6 @@ import io.apexkv.kernel.store.superblock.RecoveredGroups;
 import io.apexkv.kernel.store.superblock.SuperblockNotes;
 import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -69,11 +68,9 @@ public final class LogLossRecovery {
   public void recovered(long nowNanos) {
     stallDetector.reset(nowNanos);
     recoveredAtNanos = nowNanos;
-    Group ofMap = groups.find(ClusterMap.GROUP);
-    if (ofMap != null) {
-      mapCommitIndex = mapCommitIndex(ofMap.view());
-      ofMap.recovery().committed(mapCommitIndex);
-    }
+    Group ofMap = groups.group(ClusterMap.GROUP);
+    mapCommitIndex = mapCommitIndex(ofMap.view());
+    ofMap.recovery().committed(mapCommitIndex);
     RecoveredGroups ended = wal.notes().endedDoubts();
     LogLoss loss = wal.loss();
     if (loss != null) {
@@ -102,7 +99,7 @@ public final class LogLossRecovery {
     }
     boolean isAnyInDoubt = groups.isAny(GroupView::isInDoubt);
     boolean isAllDurable = !wal.isHeld() && wal.idle();
-    if (isAnyInDoubt && isAllDurable && wal.notes().allows(FeatureGate.PER_GROUP_RECOVERY)) {
+    if (isAnyInDoubt && isAllDurable) {
       saveEndedDoubts();
     }
     if (damage == null) {

@@ -1,7 +1,6 @@
 package io.apexkv.kernel.repair;
 
 import io.apexkv.kernel.DamagedPart;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
@@ -12,7 +11,6 @@ import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.log.EntryRef;
-import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
@@ -125,10 +123,6 @@ public final class LogRepair {
       forgetIfSaved(group, index);
     } else {
       repairs.found(DamagedPart.STATE, id, null, 0);
-      if (source == StateRepair.Source.NONE) {
-        String what = "entry " + index + " of group " + id + " was durable, and can't be read";
-        halt.halt(HaltReason.DAMAGE, what + " from the log any more. " + Damage.ADVICE);
-      }
       wal.salvage().settled(id);
     }
   }

@@ -45,7 +45,7 @@ public final class LostStateRecovery implements PeerReceiver {
   /** Learns the progress of other replicas from their messages in the current term. */
   public interface Observer {
     /** The peer has a durable snapshot with exactly this index. */
-    void peerHas(long group, int peer, long index);
+    default void peerHas(long group, int peer, long index) {}
 
     /** The peer needs a snapshot to get past this committed entry. */
     default void peerLacks(long group, int peer, long index) {}

@@ -22,7 +22,6 @@ import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -96,7 +95,7 @@ public final class QuorumBlockRepair {
   }
 
   /** Runs after entries are applied and before the log is staged, except during shutdown. */
-  public void flush(long nowNanos, int level) {
+  public void flush(long nowNanos) {
     GroupRepair repair =
         hasLargeLoss || !lsm.activeRepairs().isEmpty() ? lsm.repairOf(GROUP) : null;
     if (repair != null && keyspaces.node() != null) {
@@ -104,7 +103,7 @@ public final class QuorumBlockRepair {
       mayDropLargeLoss &= hasLargeLoss;
       leaves().setSuspended(hasLargeLoss);
       boolean hasGaps = !repair.openPatches().isEmpty() && !groups.group(GROUP).view().isLoading();
-      if (hasGaps && (!FeatureGate.RANGE_REPAIR.isOpenAt(level) || !dropGaps(nowNanos, repair))) {
+      if (hasGaps && !dropGaps(nowNanos, repair)) {
         states.discardState(DamagedPart.TABLE, GROUP, 0);
       }
     }

@@ -24,7 +24,6 @@ import io.apexkv.kernel.store.lsm.RangePage;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.Configuration;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -40,9 +39,6 @@ import java.util.TreeMap;
  * <p>If an entry needs a corrupt block and all peers have applied that entry, the old items are
  * gone. The replica then fetches a snapshot. It keeps its state meanwhile, because the source of
  * the snapshot may need a range from it.
- *
- * <p>Below level 3 peers serve no ranges, so a peer's snapshot replaces the whole state. The
- * replica keeps its state until a peer offers a snapshot.
  */
 public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observer {
   private static final int ROUNDS_IN_TIMEOUT = 4;
@@ -143,7 +139,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
   private void request(long nowNanos, Watched each) {
     GroupView view = each.group.view();
     List<GapPatch> patches = each.repair.openPatches();
-    boolean canFetch = wal.notes().allows(FeatureGate.RANGE_REPAIR);
     each.repair.setPeers(peersOf(view));
     // In a new term, disaster recovery may have replaced the entries that a held page reflects.
     if (each.term != view.term() || (each.repair.isBlocked() && nowNanos >= each.holdsUntilNanos)) {
@@ -155,7 +150,7 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
     Collections.rotate(patches, (int) Mix.mix64(nowNanos));
     for (GapPatch patch : patches) {
       RangePage local = patch.nextRequest(nowNanos, timeoutNanos / ROUNDS_IN_TIMEOUT);
-      if (local != null && canFetch) {
+      if (local != null) {
         RangeFrame request =
             new RangeFrame.Request(
                 view.group(),
@@ -185,21 +180,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
     return peers;
   }
 
-  private boolean needsWholeState(Watched each) {
-    return !wal.notes().allows(FeatureGate.RANGE_REPAIR)
-        && !each.repair.openPatches().isEmpty()
-        && each.repair.group() != Config.LOCAL_GROUP
-        && !isAlone(each.group.view());
-  }
-
-  @Override
-  public void peerHas(long group, int peer, long index) {
-    Watched each = watched.get(group);
-    if (each != null && needsWholeState(each) && !each.group.view().isLoading()) {
-      stateRepair.discardState(DamagedPart.TABLE, group, 0);
-    }
-  }
-
   private static boolean isAlone(GroupView view) {
     return view.group() != Config.LOCAL_GROUP && view.configuration().rows().size() == 1;
   }
@@ -218,9 +198,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
         each.group.stateLoss().setBlocked(true);
         stateRepair.requestSnapshotPastNextEntry(view);
       }
-    }
-    if (isRound && needsWholeState(each)) {
-      stateRepair.requestOffers(view, view.firstIndex() - 1);
     }
     if (isRound
         && nowNanos - each.progressNanos >= YIELD_TIMEOUTS * timeoutNanos

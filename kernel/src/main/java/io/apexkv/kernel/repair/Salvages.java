@@ -27,7 +27,6 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.EntryCodec;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.SalvageCounts;
 import java.nio.ByteBuffer;
@@ -218,7 +217,6 @@ public final class Salvages implements Salvage.Arbiter, LostStateRecovery.Observ
                 clock.nowNanos(),
                 clock.wallMillis(),
                 term,
-                FeatureGate.SALVAGE.level(), // no lower level salvages
                 header.index() + header.versionOffset(),
                 proposals);
     if (refusal == null) {

@@ -11,7 +11,6 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.StateWanted;
@@ -32,9 +31,7 @@ public final class StateRepair implements PeerReceiver {
   /** Where a snapshot comes from. */
   enum Source {
     MEMORY,
-    PEER,
-    /** Below level 2 no peer helps, and the caller has to halt. */
-    NONE
+    PEER
   }
 
   private final KernelClock clock;
@@ -84,7 +81,8 @@ public final class StateRepair implements PeerReceiver {
       snapshots.want(group, index);
       return Source.MEMORY;
     }
-    return discardState(part, group, index) ? Source.PEER : Source.NONE;
+    discardState(part, group, index);
+    return Source.PEER;
   }
 
   /**
@@ -93,15 +91,11 @@ public final class StateRepair implements PeerReceiver {
    *
    * @param part is reported as stuck or repaired; the caller reports what it has found
    * @param index the last unreadable log entry; 0 if all are readable
-   * @return false below level 2, where the caller has to halt
    */
-  public boolean discardState(DamagedPart part, long group, long index) {
-    if (!wal.notes().allows(FeatureGate.SELF_REPAIR)) {
-      return false;
-    }
+  public void discardState(DamagedPart part, long group, long index) {
     Group replica = groups.group(group);
     if (replica.view().replica() == 0) {
-      return true;
+      return;
     }
     SnapshotHeader newest = snapshots.newest(group);
     if (group == Config.LOCAL_GROUP) {
@@ -110,7 +104,6 @@ public final class StateRepair implements PeerReceiver {
     states.add(part, replica);
     replica.stateLoss().begin(clock.nowNanos(), index);
     snapshots.lose(group, replica.view().firstIndex());
-    return true;
   }
 
   /** Asks the peers for a snapshot that covers a replica's next entry, which is committed. */
@@ -136,19 +129,14 @@ public final class StateRepair implements PeerReceiver {
     return refill.prepareLogTruncation(isMapCurrent);
   }
 
-  /**
-   * Rebuilds the local group after it lost writes, which a later boot might not detect.
-   *
-   * @return as {@link #discardState}
-   */
-  public boolean refill() {
-    if (!wal.notes().allows(FeatureGate.SELF_REPAIR)) {
-      return false;
-    }
+  /** Rebuilds the local group after it lost writes, which a later boot might not detect. */
+  public void refill() {
     // Its first term is in the superblock before it takes a write.
     boolean exists = groups.find(Config.LOCAL_GROUP) != null;
     wal.notes().saveLostCopies(exists);
-    return !exists || discardState(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP, 0);
+    if (exists) {
+      discardState(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP, 0);
+    }
   }
 
   @Override

@@ -284,9 +284,9 @@ final class ExpiryTicks {
     return raft.time().stamp(clock.nowNanos(), clock.wallMillis());
   }
 
-  /** From level 3 on, only one tick at a time removes keys, however many reads need one. */
+  /** In a partition, only one tick at a time removes keys, however many reads need one. */
   private boolean append(long nowMillis) {
-    boolean hasHorizon = raft.time().hasTickHorizons();
+    boolean hasHorizon = raft.time().isOn();
     boolean isUpkeep = !hasHorizon || upkeepIndex <= raft.view().appliedIndex();
     limits.putLong(
         0, isUpkeep ? machine.dueKeys().nextHorizonMillis(nowMillis) : DueKeys.NO_UPKEEP);

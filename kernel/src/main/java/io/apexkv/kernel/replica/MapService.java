@@ -1,6 +1,5 @@
 package io.apexkv.kernel.replica;
 
-import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
@@ -17,7 +16,6 @@ import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.MapRules;
 import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.map.Zones;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.state.LogEntry;
@@ -27,7 +25,6 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -297,19 +294,11 @@ public final class MapService {
     return null;
   }
 
-  /** The map at a higher level. During a founder's first boot, the cluster is new. */
-  public ClusterMap atLevel(int level) {
-    boolean isNewCluster = !config.joined() && BootId.counter(life.bootId()) == 1;
-    return isNewCluster ? map.withLevel(level) : Zones.upgraded(map, level);
-  }
-
-  /** A map with a new incarnation, if its level has them. */
+  /** A map with a new incarnation. */
   public ClusterMap renewed(ClusterMap next) {
     long bits =
         Streams.draw(life.bootId(), PURPOSE_INCARNATION, clock.wallMillis(), clock.nowNanos(), 0);
-    return !next.allows(FeatureGate.IDENTITY)
-        ? next
-        : next.with(next.identity().renewed(bits, next.highestServer()));
+    return next.with(next.identity().renewed(bits, next.highestServer()));
   }
 
   /** Writes an internal map change, if space allows. Requires {@link #isIdleLeader}. */

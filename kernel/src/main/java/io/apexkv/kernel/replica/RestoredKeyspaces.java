@@ -10,7 +10,6 @@ import io.apexkv.kernel.ring.CopyPlacement;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -77,16 +76,13 @@ public record RestoredKeyspaces(KeyspaceTable table, long version) {
     return "";
   }
 
-  /**
-   * The first map. Only founders have the keys, so no later server may get the first copies. No
-   * release can open a restored directory, so scans and backups need not wait for the level.
-   */
+  /** The first map. Only founders have the keys, so no later server may get the first copies. */
   ClusterMap placeIn(ClusterMap ofFounders) {
     KeyspaceTable placed = table;
     for (Keyspace keyspace : table.rows()) {
       List<List<Integer>> copies = CopyPlacement.of(keyspace, ofFounders.servers());
       placed = placed.with(keyspace.placed(copies, copies));
     }
-    return ofFounders.with(placed).withLevel(FeatureGate.QUORUM_SCANS.level());
+    return ofFounders.with(placed);
   }
 }

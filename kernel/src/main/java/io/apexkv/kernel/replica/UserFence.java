@@ -24,7 +24,6 @@ public final class UserFence {
   /** The tables in their grace period, oldest first: its end, then the table's index. */
   private final LongQueue pending = new LongQueue();
 
-  private boolean isEnabled;
   private long tableIndex;
   private long ownMinIndex;
 
@@ -48,11 +47,6 @@ public final class UserFence {
     graceNanos = Timing.userGraceNanos(timing.electionTimeoutNanos());
   }
 
-  /** The cluster's level allows indexes in frames. */
-  public void enable() {
-    isEnabled = true;
-  }
-
   /** Takes the {@link #peerMinIndex} from before a restart. */
   public void restore(long savedIndex) {
     peerMinIndex = Math.max(peerMinIndex, savedIndex);
@@ -65,7 +59,7 @@ public final class UserFence {
 
   /** Until the table is read again, an index that covers it is the minimum. */
   void restarted(long savedIndex) {
-    ownMinIndex = isEnabled ? savedIndex : 0;
+    ownMinIndex = savedIndex;
   }
 
   /** The node has applied group 0 up to an index, and its newest table has that version. */
@@ -73,7 +67,7 @@ public final class UserFence {
     reachedIndex = Math.max(reachedIndex, index);
     hasLostTable = index < version;
     ownMinIndex = Math.min(ownMinIndex, version);
-    if (isEnabled && version > tableIndex) {
+    if (version > tableIndex) {
       tableIndex = version;
       pending.addLast(clock.nowNanos() + graceNanos);
       pending.addLast(version);
@@ -121,7 +115,7 @@ public final class UserFence {
 
   /** The index for forwarded requests. Those of a fenced node all come from servers. */
   public long forwardIndex() {
-    return Math.max(isEnabled ? reachedIndex : 0, peerMinIndex);
+    return Math.max(reachedIndex, peerMinIndex);
   }
 
   /** Whether a request with this {@link #forwardIndex} was authorized by an outdated table. */

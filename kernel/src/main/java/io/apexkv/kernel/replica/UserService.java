@@ -7,7 +7,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.log.Proposal;
-import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
@@ -16,7 +15,6 @@ import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Operation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -111,14 +109,9 @@ public final class UserService {
     return fence;
   }
 
-  /** Whether a new session's id should encode its owner. Older leaders accept no chosen id. */
+  /** Whether a new session's id should encode its owner. */
   public boolean namesOwners(Principal who) {
-    return version > 0 || (maps.map().allows(FeatureGate.USERS) && who.addressId() != 0);
-  }
-
-  /** Whether all replicas know {@link SessionTable#REPLACES_OWN}. */
-  public boolean supportsQuotas() {
-    return version > 0 || maps.map().allows(FeatureGate.USERS);
+    return version > 0 || who.addressId() != 0;
   }
 
   /** The answer to GET_USERS. A change or backup of a lost table must not admit everybody. */

@@ -4,7 +4,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.Assignment.Reason;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.map.Zones;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,9 +89,7 @@ final class MapGroup {
 
   /** Whether the first three of five voters survive the loss of any zone, but the five do not. */
   private boolean isSaferWithThree(List<Row> voters) {
-    if (voters.size() < MOST_VOTERS
-        || survey.map.policy().allVoteUpTo() > 3
-        || Zones.hasLegacyPlacement(survey.map)) {
+    if (voters.size() < MOST_VOTERS || survey.map.policy().allVoteUpTo() > 3) {
       return false;
     }
     List<Row> three = voters.subList(0, 3);

@@ -2,9 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
-import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 
@@ -12,7 +10,7 @@ import java.nio.ByteBuffer;
  * Payloads of log entries, by kind: see {@code docs/reference/disk-format.md}.
  *
  * <pre>
- *   NOOP            empty; from level 3 optionally horizon u64 · maxKeys i32
+ *   NOOP            empty, or horizon u64 · maxKeys i32
  *   COMMAND         session u64 (0: none) · number u64 · lowestUnanswered u64 · operation u8 · parts
  *   OPEN_SESSION    window u32 · sessionsAtMost u32 · timeToLiveMillis u64 · salt u64
  *   CLOSE_SESSION   session u64
@@ -106,46 +104,6 @@ public final class LogEntry {
     z = (z ^ (z >>> 31) ^ (z >>> 62)) * 0x319642B2D24D8EC3L;
     z = (z ^ (z >>> 27) ^ (z >>> 54)) * 0x96DE1B173F119089L;
     return z ^ (z >>> 30) ^ (z >>> 60) ^ index;
-  }
-
-  /** The lowest level of a program that reads all of these whole entries correctly. */
-  public static int level(ByteBuffer entries, int offset, int count) {
-    int level = 0;
-    for (int at = offset, left = count; left > 0; at += EntryCodec.bytes(entries, at), left--) {
-      level = Math.max(level, levelOf(entries, at));
-    }
-    return level;
-  }
-
-  private static int levelOf(ByteBuffer entries, int at) {
-    int kind = EntryCodec.kind(entries, at);
-    int payload = at + EntryCodec.HEADER_BYTES;
-    if (kind == EntryCodec.COMMAND
-        && isTxnStep(entries, payload)
-        && TxnStep.step(entries, payload) == TxnStep.FUSED) {
-      return ClusterLevel.FOUR;
-    }
-    boolean isHistory =
-        kind == EntryCodec.COMMAND && operation(entries, payload) == ClientCommand.HISTORY_WRITE;
-    if (isHistory && RevisionRequest.needsLevel4(entries, payload + OPERATION_PARTS)) {
-      return ClusterLevel.FOUR;
-    }
-    if (DueKeys.hasHorizon(entries, at)
-        || kind == EntryCodec.SALVAGE
-        || (EntryCodec.flags(entries, at) & EntryCodec.NEEDS_SYNC) != 0) {
-      return ClusterLevel.THREE;
-    }
-    if (isHistory && RevisionRequest.needsLevel3(entries, payload + OPERATION_PARTS)) {
-      return ClusterLevel.THREE;
-    }
-    if (kind == EntryCodec.JUMP
-        || kind == EntryCodec.CHECK
-        || EntryCodec.flags(entries, at) != 0
-        || (kind == EntryCodec.COMMAND
-            && operation(entries, at + EntryCodec.HEADER_BYTES) >= ClientCommand.LONG_TXN)) {
-      return ClusterLevel.TWO;
-    }
-    return 0;
   }
 
   /** Writes the head of a command that belongs to no session. */

@@ -132,7 +132,7 @@ final class SnapshotFetch {
   }
 
   private void beginWriting(SnapshotHeader fetched) {
-    writer.begin(files.next(fetched.group()), sequence, owner.level());
+    writer.beginSnapshot(files.next(fetched.group()), sequence);
     writer.setSessionBytes(fetched.sessionBytes());
     refusals.fileFits(fetched.group());
   }

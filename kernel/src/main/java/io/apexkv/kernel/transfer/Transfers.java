@@ -16,8 +16,8 @@ import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.wal.LogGauge;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -91,11 +91,11 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
         buffer, body, newest.configuration(), level(group), newest.versionOffset());
   }
 
-  /** Group 0 stays readable at level 2, so that an outdated server gets the map, and halts. */
+  /**
+   * Group 0 stays readable at the oldest level, so that an outdated server gets the map, and halts.
+   */
   private int level(long group) {
-    return group == ClusterMap.GROUP
-        ? Math.min(owner.level(), FeatureGate.DISK_FORMAT_5.level())
-        : owner.level();
+    return group == ClusterMap.GROUP ? ClusterLevel.OLDEST : owner.level();
   }
 
   /** Writes the {@link SnapshotOffer#SNAPSHOT_BYTES} that a client gets for a backup. */

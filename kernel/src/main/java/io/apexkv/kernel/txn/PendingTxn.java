@@ -46,7 +46,7 @@ final class PendingTxn {
   boolean mayCommit;
 
   /** Whether the next attempt may use FUSED. Only the first one does. */
-  boolean mayFuse;
+  boolean mayFuse = true;
 
   long reservedBytes;
 

@@ -79,17 +79,9 @@ public final class TxnCoordinator {
     placement = config.placement();
   }
 
-  /**
-   * Runs a client's transaction, whose first key is in a group that this node leads.
-   *
-   * @param mayFuse whether the cluster's level allows fused steps
-   */
+  /** Runs a client's transaction, whose first key is in a group that this node leads. */
   public void begin(
-      Request request,
-      GroupService group,
-      TxnDecision.Command command,
-      Clauses clauses,
-      boolean mayFuse) {
+      Request request, GroupService group, TxnDecision.Command command, Clauses clauses) {
     PendingTxn earlier = byCommand.get(command.hash());
     if (earlier != null
         && earlier.command.session() == command.session()
@@ -105,7 +97,6 @@ public final class TxnCoordinator {
       return;
     }
     addWaiter(txn, request);
-    txn.mayFuse = mayFuse;
     txn.phase = new QueuePhase(this, txn, plan);
     txn.phase.tick();
   }

@@ -52,11 +52,8 @@ public final class LongTxn {
     return itemBytes + itemBytes / 4 + 64;
   }
 
-  /** The error for a payload in a cluster of this level; null if there is none. */
-  public static @Nullable String problem(ByteBuffer frame, int payload, int length, int level) {
-    if (!FeatureGate.LONG_TRANSACTIONS.isOpenAt(level)) {
-      return "UNSUPPORTED: LONG_TXN needs level 2, but the cluster is at level " + level;
-    }
+  /** The error for a payload ; null if there is none. */
+  public static @Nullable String problem(ByteBuffer frame, int payload, int length) {
     if (length != BYTES
         || frame.getInt(payload) != HiddenKeys.BYTES
         || !HiddenKeys.isHidden(frame, payload + KEY, HiddenKeys.BYTES)) {

@@ -42,7 +42,7 @@ public final class Proposal {
     return new Proposal().set(EntryCodec.CONFIGURATION, payload, 0, payload.capacity());
   }
 
-  /** A NOOP that continues a TTL reset, if one is pending. It needs level 3. */
+  /** A NOOP that continues a TTL reset, if one is pending. */
   public static Proposal ttlResetStep() {
     ByteBuffer payload = ByteBuffer.allocate(Long.BYTES).putLong(0, EntryCodec.RESET_STEP);
     return new Proposal().set(EntryCodec.NOOP, payload, 0, Long.BYTES);

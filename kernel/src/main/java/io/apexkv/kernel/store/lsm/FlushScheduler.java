@@ -36,8 +36,8 @@ final class FlushScheduler implements MemoryReclaimer {
   private final CompactionScheduler compactions;
   private final TraceQueue traces;
 
-  /** Whether the mode and the cluster's level allow flushes. */
-  private boolean isAllowed;
+  /** Whether the mode allows flushes. */
+  private final boolean isAllowed;
 
   private @Nullable GroupSchedule group;
   private @Nullable MemtableFlush flush;
@@ -48,8 +48,6 @@ final class FlushScheduler implements MemoryReclaimer {
 
   /** The last flush lacked disk space, so a flush that begins a full compaction goes next. */
   private boolean prefersGarbage;
-
-  private @Nullable LegacyBackup backup;
 
   private long flushBytes;
 
@@ -92,11 +90,7 @@ final class FlushScheduler implements MemoryReclaimer {
     this.budget = budget;
     this.compactions = compactions;
     this.traces = traces;
-  }
-
-  /** Older programs can't read tables. */
-  void allowTables(boolean allowsTables) {
-    isAllowed = allowsTables && spilling.mode() != MemtableFlushPolicy.Mode.NEVER;
+    isAllowed = spilling.mode() != MemtableFlushPolicy.Mode.NEVER;
   }
 
   /** Continues with the current table; returns whether that has ended. */
@@ -155,10 +149,6 @@ final class FlushScheduler implements MemoryReclaimer {
     group = null;
     maxMemoryBytes = Long.MAX_VALUE;
     compactions.setFlush(null);
-    if (backup != null && !backup.hasEnded()) {
-      backup.endFlush(isComplete && !ended.isInvalid());
-    }
-    backup = null;
     if (ended.isInvalid()) {
       return;
     }
@@ -270,22 +260,12 @@ final class FlushScheduler implements MemoryReclaimer {
   private void begin(GroupSchedule target, boolean isForMemory) {
     group = target;
     isFullCompaction = target.fullCompaction == GroupSchedule.FullCompaction.FLUSH;
-    backup =
-        !isFullCompaction && target.backup != null && target.backup.wantsFlush()
-            ? target.backup
-            : null;
     MemtableFlush.Renewables staying =
         isFullCompaction ? MemtableFlush.Renewables.TOMBSTONES : MemtableFlush.Renewables.SKIPPED;
     MemtableFlush.Renewables usual =
         takesRenewables && isForMemory ? MemtableFlush.Renewables.COPIED : staying;
-    RangeCompactionPlan plan =
-        isForMemory || isFullCompaction || backup != null ? null : target.rangePlan;
-    flush =
-        new MemtableFlush(
-            target.engine,
-            backup == null ? usual : backup.beginFlush(),
-            plan == null ? null : plan.span(),
-            knobs);
+    RangeCompactionPlan plan = isForMemory || isFullCompaction ? null : target.rangePlan;
+    flush = new MemtableFlush(target.engine, usual, plan == null ? null : plan.span(), knobs);
     dueCompactedBytes = 0;
     flushBytes = 0;
     maxMemoryBytes = Math.max(memoryBytes, budget.memtableBytes()) + budget.poolBytes() / 16;

@@ -35,9 +35,6 @@ final class GroupSchedule {
   /** When a snapshot must release obsolete tables, unless a flush triggers it sooner. */
   long snapshotAtNanos = Long.MAX_VALUE;
 
-  /** Null unless an old client has requested a backup. */
-  @Nullable LegacyBackup backup;
-
   // The sizes of the items that the last flush could not evict.
   private long unflushableBytes;
   private long unflushableRenewableBytes;
@@ -49,9 +46,7 @@ final class GroupSchedule {
 
   /** Whether it needs a flush for another reason than memory. */
   boolean wantsFlush() {
-    return fullCompaction == FullCompaction.FLUSH
-        || (backup != null && backup.wantsFlush())
-        || (rangePlan != null && rangePlan.wantsFlush());
+    return fullCompaction == FullCompaction.FLUSH || (rangePlan != null && rangePlan.wantsFlush());
   }
 
   /** Estimates the memory that a flush of its plain keys would free. */

@@ -27,7 +27,6 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotListener;
 import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,14 +71,12 @@ public final class LsmStore implements SnapshotListener {
   private final FlushScheduler flushes;
   private final RepairScheduler tableRepairs;
   private final TableTransfers transfers;
-  private final LegacyBackups legacyBackups;
 
   /** One writer each for flushes, compactions and fetches; created on first use. */
   private final List<SnapshotWriter> writers = new ArrayList<>();
 
   private long scheduledNanos = Long.MIN_VALUE;
   private boolean hasWork;
-  private int level;
   private int foregroundBytes;
   private boolean overflows;
 
@@ -121,7 +118,6 @@ public final class LsmStore implements SnapshotListener {
         new TableTransfers(
             config.timing(), clock, files, reads, this::memtableBytes, () -> writer(2));
     tableRepairs = new RepairScheduler(context(1, names), snapshots);
-    legacyBackups = new LegacyBackups(config, clock, this::find, reads, names);
     slabs.getReliefFrom(flushes);
   }
 
@@ -131,7 +127,6 @@ public final class LsmStore implements SnapshotListener {
         () -> writer(writer),
         snapshots::mayChange,
         this::releaseObsolete,
-        () -> FeatureGate.TABLE_EXTENSIONS.isOpenAt(level),
         names,
         config.memory().chunkBytes(),
         config.knobs());
@@ -190,25 +185,18 @@ public final class LsmStore implements SnapshotListener {
     return transfers;
   }
 
-  public LegacyBackups legacyBackups() {
-    return legacyBackups;
-  }
-
   /** Called after log recovery. */
   public void recovered() {
     files.recovered();
   }
 
   /** Completes reads, and advances flushes and compactions. Call it before entries are applied. */
-  public void poll(long nowNanos, int durableLevel) {
-    level = durableLevel;
+  public void poll(long nowNanos) {
     scheduler.poll();
-    flushes.allowTables(FeatureGate.SSTABLES.isOpenAt(level));
     int sliceBytes = config.knobs().get(Knob.BACKGROUND_SLICE_BYTES) + 2 * foregroundBytes;
     hasWork |= flushes.poll(nowNanos, sliceBytes);
     hasWork |= compactions.poll(nowNanos, sliceBytes);
     tableRepairs.poll(nowNanos, !compactions.isWriting());
-    legacyBackups.poll(nowNanos);
     if (!hasWork && !flushes.isBusy() && nowNanos < scheduledNanos + scheduleNanos()) {
       return;
     }

@@ -47,7 +47,6 @@ final class TableWriteJob {
       Supplier<SnapshotWriter> writer,
       LongPredicate mayChange,
       Runnable lacksSpace,
-      BooleanSupplier allowsExtensions,
       Prng names,
       int chunkBytes,
       Knobs knobs) {}
@@ -185,10 +184,10 @@ final class TableWriteJob {
     phase = Phase.FILLING;
   }
 
-  /** Older programs read group 0 at any level. A quorum scan needs the keys in its index. */
+  /** Only partitions do. A quorum scan needs the keys in its index. */
   private boolean usesExtensions() {
     long group = source.versions().group();
-    return context.allowsExtensions().getAsBoolean() && group != 0 && group != Config.LOCAL_GROUP;
+    return group != 0 && group != Config.LOCAL_GROUP;
   }
 
   private void fill(TableBuilder into, int budgetBytes) {

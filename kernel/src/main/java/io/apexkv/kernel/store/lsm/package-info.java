@@ -17,7 +17,7 @@
  *       {@code RangeCompactionPlan}.
  *   <li>Corruption: {@code GroupRepair} has a {@code TableRepair} for each corrupt table, and
  *       {@code RunHistory} decides which peers can supply its keys.
- *   <li>Replication and backups: {@code TableTransfers} and {@code LegacyBackups}.
+ *   <li>Replication and backups: {@code TableTransfers} .
  * </ul>
  */
 package io.apexkv.kernel.store.lsm;

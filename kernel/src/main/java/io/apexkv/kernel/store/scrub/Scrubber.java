@@ -18,7 +18,6 @@ import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.wal.ParkedHeader;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -150,8 +149,7 @@ public final class Scrubber {
     parked.clear();
     parked.addAll(wal.parked().files());
     targets.clear();
-    readBytes =
-        (long) Superblock.FILE_BYTES * (wal.notes().allows(FeatureGate.DISK_FORMAT_5) ? 2 : 1);
+    readBytes = 2L * Superblock.FILE_BYTES;
     totalBytes = readBytes + wal.parked().bytes();
     for (ScrubTarget owner : owners) {
       for (FileId file : owner.files()) {

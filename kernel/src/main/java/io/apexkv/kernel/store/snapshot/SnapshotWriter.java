@@ -9,7 +9,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 
@@ -75,7 +74,7 @@ public final class SnapshotWriter {
 
   private boolean lacksRoom;
 
-  /** Whether the file gets parity and a key filter: only a snapshot does, from level 3 on. */
+  /** Whether the file gets parity and a key filter: only a snapshot does. */
   private boolean hasParity;
 
   private final SnapshotParity parity = new SnapshotParity();
@@ -115,15 +114,13 @@ public final class SnapshotWriter {
     return PAYLOAD_AT + blocks * Sectors.BLOCK_BYTES;
   }
 
-  /** Begins a snapshot in the format of this cluster level. */
-  public void begin(FileId newFile, long newSequence, int level) {
+  /** Begins a snapshot, which has parity. */
+  public void beginSnapshot(FileId newFile, long newSequence) {
     begin(newFile, newSequence);
     boundaries = new ItemBoundaries();
-    hasParity = FeatureGate.SNAPSHOT_PARITY.isOpenAt(level);
-    if (hasParity) {
-      parity.reset(disk.space().bytes(newFile));
-      keys.reset();
-    }
+    hasParity = true;
+    parity.reset(disk.space().bytes(newFile));
+    keys.reset();
   }
 
   /**

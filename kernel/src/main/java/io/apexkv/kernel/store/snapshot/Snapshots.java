@@ -49,8 +49,8 @@ public final class Snapshots implements SnapshotScheduler {
 
   /** Hears that neither a group's snapshots nor its log can give it its state. */
   public interface Losses {
-    /** Has to {@link #lose} the group, or to halt with these words. */
-    void stateLost(long group, String damage);
+    /** Has to {@link #lose} the group. */
+    void stateLost(long group);
   }
 
   private final Knobs knobs;
@@ -481,7 +481,7 @@ public final class Snapshots implements SnapshotScheduler {
   }
 
   /** The older snapshot takes the place of a damaged one, or the whole log, or a peer's. */
-  private void unloadable(GroupState state, long fileOffset, String damage) {
+  private void unloadable(GroupState state, long fileOffset) {
     long group = state.group();
     if (!files.hasFallenBack(group)) {
       files.damaged(files.newestFile(group), fileOffset);
@@ -490,7 +490,7 @@ public final class Snapshots implements SnapshotScheduler {
       if (reservedGroup != group && files.useLastResort(group)) {
         tables.tolerateMissingTables(group);
       } else {
-        losses.stateLost(group, damage);
+        losses.stateLost(group);
       }
       return;
     }
@@ -513,9 +513,8 @@ public final class Snapshots implements SnapshotScheduler {
         SnapshotSalvage.Order order = salvages.get(group);
         if (order == null
             && files.newestBytes(group) < SnapshotWriter.fileBytes(header.payloadBytes())) {
-          String name = Long.toHexString(files.newestFile(group).id());
           hasMore = true;
-          unloadable(state, files.newestBytes(group), "snapshot file " + name + " is cut short");
+          unloadable(state, files.newestBytes(group));
           return;
         }
         reader.begin(
@@ -561,7 +560,7 @@ public final class Snapshots implements SnapshotScheduler {
             && !files.hasFallenBack(header.group())) {
           files.keepAsLastResort(header, tables.hasUnnamedTables(header.group()));
         }
-        unloadable(job.state(), Math.max(0, reader.damagedAt()), job.damage());
+        unloadable(job.state(), Math.max(0, reader.damagedAt()));
       }
     }
   }
@@ -679,7 +678,7 @@ public final class Snapshots implements SnapshotScheduler {
     demand.begins(group);
     long sequence = nextSequence++;
     FileId file = files.next(group);
-    writer.begin(file, sequence, wal.notes().level());
+    writer.beginSnapshot(file, sequence);
 
     SnapshotWriter.Ended whenDurable = header -> saved(header, sequence);
     save = new SnapshotSave(state, writer, longestItemBytes, whenDurable, knobs);

@@ -76,10 +76,9 @@ public record LogFiles(long first, int segments, List<FileId> files) {
     return new LogFiles(first, segments, sorted);
   }
 
-  /** The spare file with the highest id; null if there is none, or it leaves a forbidden gap. */
-  public @Nullable FileId releasable(boolean allowsGaps) {
-    FileId highest = hasSpare() ? Collections.max(files.subList(segments, files.size())) : null;
-    return allowsGaps || (highest != null && highest.id() == files.size()) ? highest : null;
+  /** The spare file with the highest id; null if there is none. */
+  public @Nullable FileId releasable() {
+    return hasSpare() ? Collections.max(files.subList(segments, files.size())) : null;
   }
 
   /** A copy without this spare file. */

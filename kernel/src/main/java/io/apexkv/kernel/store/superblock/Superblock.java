@@ -211,20 +211,21 @@ public record Superblock(
    */
   public static Superblock formatted(ClusterId cluster, int node, int groups) {
     return new Superblock(
-        1,
-        cluster,
-        node,
-        0,
-        0,
-        groups,
-        groups,
-        LogFiles.NONE,
-        0,
-        0,
-        List.of(),
-        List.of(),
-        LogMetadata.NONE,
-        DirectoryLineage.NONE);
+            1,
+            cluster,
+            node,
+            0,
+            0,
+            groups,
+            groups,
+            LogFiles.NONE,
+            0,
+            0,
+            List.of(),
+            List.of(),
+            LogMetadata.NONE,
+            DirectoryLineage.NONE)
+        .raisedTo(ClusterLevel.OLDEST);
   }
 
   /** The same for a server that joins a cluster. */
@@ -241,7 +242,7 @@ public record Superblock(
     boolean hasKeyspaces = rows.getLast().group() == Config.LOCAL_GROUP;
     return formatted(cluster, node, groups)
         .withHardStates(rows)
-        .with(AT_LEVEL_2 | RESTORED | (hasKeyspaces ? RESTORED_KEYSPACES : 0));
+        .with(RESTORED | (hasKeyspaces ? RESTORED_KEYSPACES : 0));
   }
 
   /** The same if that restore brings users. */
@@ -269,7 +270,7 @@ public record Superblock(
   }
 
   /** A copy that allows the formats of level 2 or higher. */
-  Superblock raisedTo(int level) {
+  public Superblock raisedTo(int level) {
     return with(
         AT_LEVEL_2
             | (level >= ClusterLevel.THREE ? AT_LEVEL_3 : 0)

@@ -2,7 +2,6 @@ package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
-import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
@@ -78,7 +77,6 @@ public final class SuperblockNotes {
 
   /** Saves the identity, so that this node knows its cluster before it has read the map. */
   public void belongsTo(ClusterIdentity identity) {
-    Check.that(allows(FeatureGate.IDENTITY), "only level 2 has an identity", identity.lineage());
     store.write(store.current().with(identity));
   }
 
@@ -132,7 +130,6 @@ public final class SuperblockNotes {
   /** Saves that group 0 has users. */
   public void hasUsers() {
     if (!store.current().has(Superblock.HAS_USERS)) {
-      riseTo(FeatureGate.USERS.level());
       mapCommitVersion = store.write(store.current().with(Superblock.HAS_USERS));
     }
   }
@@ -147,7 +144,7 @@ public final class SuperblockNotes {
 
   /** Saves whether the loss of the user table would give nobody a permission. */
   public void opensAccess(boolean isOpen) {
-    if (isOpen != isAccessOpen() && allows(FeatureGate.DISK_FORMAT_7)) {
+    if (isOpen != isAccessOpen()) {
       mapCommitVersion = writeFlag(Superblock.ACCESS_OPEN, isOpen);
     }
   }
@@ -162,7 +159,7 @@ public final class SuperblockNotes {
    * can open this node. A new index alone is written with the commit index that follows it.
    */
   public void restrictsAccess(boolean isRestricted, long index) {
-    long stored = isRestricted && allows(FeatureGate.DISK_FORMAT_7) ? index : 0;
+    long stored = isRestricted ? index : 0;
     if (stored != restrictionIndex()) {
       store.amend(store.current().with(store.current().logNotes().withRestrictionIndex(stored)));
     }
@@ -180,7 +177,6 @@ public final class SuperblockNotes {
   public void saveFence(long minIndex) {
     long index = minIndex > mapCommitIndex() ? minIndex : 0;
     if (index != fenceIndex() && !isClosing()) {
-      riseTo(FeatureGate.USER_FENCING.level()); // a minimum can come before the map
       boolean isRaised = index > fenceIndex();
       long version =
           store.write(store.current().with(store.current().logNotes().withFenceIndex(index)));
@@ -203,15 +199,12 @@ public final class SuperblockNotes {
   }
 
   /**
-   * A map, an entry, a clock or a snapshot of this level has come: older programs must not read
-   * this directory any more.
+   * A map or a snapshot of this level has come: older programs must not read this directory any
+   * more.
    *
    * @return whether the disk says so already; only then may other files hold data of that level
    */
   public boolean riseTo(int level) {
-    if (!FeatureGate.DISK_FORMAT_5.isOpenAt(level)) {
-      return true;
-    }
     if (level > level()) {
       store.write(store.current().raisedTo(level));
     }
@@ -246,7 +239,6 @@ public final class SuperblockNotes {
    */
   public void clocks(List<Superblock.HardState> rows, boolean holdsLog) {
     if (!isClosing()) {
-      riseTo(FeatureGate.REAL_TIME.level()); // a leader's clock can come before the map
       long version = store.write(store.current().withHardStates(rows));
       awaitedVersion = holdsLog ? version : awaitedVersion;
     }
@@ -296,7 +288,6 @@ public final class SuperblockNotes {
 
   /** Adds some that are in no doubt now. The log must have all that was staged. */
   public void endDoubts(List<Long> groups) {
-    Check.that(allows(FeatureGate.PER_GROUP_RECOVERY), "only level 2 ends doubts one by one");
     RecoveredGroups ended =
         endedDoubts().plus(wasCut() ? groups : List.of(), isInDoubt() ? groups : List.of());
     if (!ended.equals(endedDoubts())) {

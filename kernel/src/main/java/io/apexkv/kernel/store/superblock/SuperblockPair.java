@@ -11,19 +11,19 @@ import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Writes the mirrored superblock: one file below level 2, and two from then on. A copy is durable
- * when all files <em>in use</em> have it.
+ * Writes the mirrored superblock, which has two files. A copy is durable when all files <em>in
+ * use</em> have it.
  *
  * <p>Every file of the right size is in use. Any other is recreated, while copies go to the
  * remaining file, and is in use before it gets its first copy. So a file with an intact copy has
- * received every later acknowledged copy, which {@link SuperblockFiles} relies on.
+ * received every later acknowledged copy, which {@link SuperblockFiles} relies on. A new directory,
+ * or one from below level 2, gets its second file in this way too.
  */
 public final class SuperblockPair {
 
@@ -142,9 +142,7 @@ public final class SuperblockPair {
   private void complete() {
     boolean isWhole = !hasEmptyFile;
     for (FileId file : Superblock.FILES) {
-      boolean isDue =
-          file.equals(Superblock.FILE) || FeatureGate.DISK_FORMAT_5.isOpenAt(copy().level());
-      if (isDue && !inUse.contains(file)) {
+      if (!inUse.contains(file)) {
         isWhole = false;
         recreate(file);
       }

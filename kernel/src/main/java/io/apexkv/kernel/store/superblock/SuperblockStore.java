@@ -1,7 +1,6 @@
 package io.apexkv.kernel.store.superblock;
 
 import io.apexkv.kernel.base.Check;
-import io.apexkv.kernel.wire.FeatureGate;
 
 /**
  * Keeps the superblock durable: alternating slots, one write in flight, and changes that come in
@@ -106,8 +105,8 @@ public final class SuperblockStore implements SuperblockPair.Owner {
   }
 
   /**
-   * The level that the disk has reached. Level 3 counts only when both slots have it, because the
-   * offline tools of level 2 would fall back to the older slot.
+   * The level that the disk has reached. A level counts only when both slots have it, because the
+   * offline tools of an older program would fall back to the older slot.
    */
   public int durableLevel() {
     return durableLevel;
@@ -130,8 +129,7 @@ public final class SuperblockStore implements SuperblockPair.Owner {
   public void written() {
     Check.that(writing > durableVersion, "one superblock write is in flight", writing);
     durableVersion = writing;
-    durableLevel =
-        Math.max(writtenLevel, Math.min(writingLevel, FeatureGate.DISK_FORMAT_5.level()));
+    durableLevel = writtenLevel;
     writtenLevel = writingLevel;
     requested += durableLevel < writtenLevel ? 1 : 0;
     writeNext();

@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.wal;
 import static io.apexkv.kernel.store.wal.BatchFormat.*;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
@@ -45,7 +44,6 @@ final class BatchWriter {
   private int recordsBytes;
   private int recordCount;
   private boolean hasHardState;
-  private boolean tellsPlain;
 
   /** Where in the records the last one begins if it is an ENTRIES record, else -1. */
   private int openEntries = -1;
@@ -215,31 +213,6 @@ final class BatchWriter {
     return taken;
   }
 
-  /** From now on a batch says whether the one before was plain. Below level 2 none may. */
-  void tellPlain() {
-    tellsPlain = true;
-  }
-
-  /** Stages a truncation and the entries behind it into an empty batch; nothing unless all fit. */
-  boolean again(
-      long group, long firstIndex, long termBefore, int count, ByteBuffer source, int length) {
-    int terms = 0;
-    long term = -1;
-    for (int at = 0; at < length; at += (int) entryBytes(source, at)) {
-      terms += entryTerm(source, at) == term ? 0 : 1;
-      term = entryTerm(source, at);
-    }
-    int bytes = RECORD_HEADER_BYTES + TRUNCATE_BYTES + ENTRIES_HEAD_BYTES + length;
-    if (!isEmpty() || bytes > room || terms > Directory.MAX_ROWS) {
-      return false;
-    }
-    boolean isWhole =
-        truncate(group, firstIndex, termBefore)
-            && entries(group, firstIndex, count, source, 0, length) == count;
-    Check.that(isWhole, "relocated entries stay together", firstIndex);
-    return true;
-  }
-
   /** Bytes on disk of the batch, with or without the heads that start a segment. */
   int sectoredBytes(boolean startsSegment) {
     return Sectors.sectoredBytes(prefixBytes(startsSegment) + recordsBytes);
@@ -266,7 +239,7 @@ final class BatchWriter {
     int contentBytes = prefixBytes + recordsBytes;
     prefix.putInt(MAGIC_AT, MAGIC);
     prefix.putShort(VERSION_AT, (short) VERSION);
-    boolean followsPlain = tellsPlain && previous.sequence != 0 && previousDirectory.isPlain();
+    boolean followsPlain = previous.sequence != 0 && previousDirectory.isPlain();
     int flags = (startsSegment ? STARTS_SEGMENT : 0) | (followsPlain ? FOLLOWS_PLAIN : 0);
     prefix.putShort(FLAGS_AT, (short) flags);
     prefix.putInt(CONTENT_BYTES_AT, contentBytes);

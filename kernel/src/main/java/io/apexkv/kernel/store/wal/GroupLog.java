@@ -36,9 +36,6 @@ final class GroupLog {
   long stagedLife;
   long stagedLastIndex;
 
-  /** Whether that batch begins with entries which the index has at their old place. */
-  boolean isRelocating;
-
   /** The holes that this batch fills: so many from an index on. */
   long fillIndex;
 
@@ -75,17 +72,10 @@ final class GroupLog {
     return groups[place];
   }
 
-  /**
-   * Notes where the entries of a durable batch are. Those that were relocated leave their old
-   * place.
-   */
+  /** Notes where the entries of a durable batch are. */
   static void index(GroupLog[] groups, Directory batch, long position) {
     for (int row = 0; row < batch.rows(); row++) {
       GroupLog log = of(groups, batch.group(row));
-      if (log.isRelocating) {
-        log.isRelocating = false;
-        log.index.truncate(batch.firstIndex(row));
-      }
       log.index.append(batch.firstIndex(row), batch.count(row), batch.term(row), position);
     }
   }

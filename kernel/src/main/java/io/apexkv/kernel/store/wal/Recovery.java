@@ -18,8 +18,8 @@ import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,7 +172,7 @@ final class Recovery {
   /** Only a restore writes terms before the first boot. Below level 2, no flag remembers it. */
   private boolean lacksSnapshotOfOldRestore(Superblock found, Superblock.HardState row) {
     return found.bootCounter() == 0
-        && !FeatureGate.DISK_FORMAT_5.isOpenAt(found.level())
+        && found.level() < ClusterLevel.TWO
         && row.term() > 0
         && replay.sink().coveredIndex(row.group()) == 0;
   }
@@ -185,8 +185,7 @@ final class Recovery {
   private void logRead(Superblock found, LogEnd end) {
     LogLoss loss = end.loss();
     if (loss == null
-        || (FeatureGate.SELF_REPAIR.isOpenAt(found.level())
-            && end.highestBoot() <= found.bootCounter())) {
+        || (found.level() >= ClusterLevel.TWO && end.highestBoot() <= found.bootCounter())) {
       readUnusedFiles(found, end);
     } else {
       damage(loss.message());

@@ -11,7 +11,6 @@ import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.SuperblockStore;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,22 +203,6 @@ final class Segments {
     mayShrink = true;
   }
 
-  /**
-   * Whether the log should go on in the next segment at once, because this one or a later one has a
-   * file that must go. It gives up no room unless all earlier segments are forgotten.
-   */
-  boolean shouldLeave(long segment) {
-    if (files.files().size() <= limit.maxFiles() || begin < segment || allowsGaps()) {
-      return false;
-    }
-    for (long each = segment; each <= files.last(); each++) {
-      if (files.file(each).id() > limit.maxFiles()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Begins to give a file back if there are too many; the log is durable up to this place. */
   void giveBack(long segment, int offset) {
     if (!mayShrink || extending || !spoiled.isEmpty()) {
@@ -228,18 +211,13 @@ final class Segments {
     logReached(segment, offset); // the next segment comes first
     if (!extending) {
       mayShrink = false;
-      FileId spare = isTooMany() ? files.from(begin).releasable(allowsGaps()) : null;
+      FileId spare = isTooMany() ? files.from(begin).releasable() : null;
       if (spare != null) {
         extending = true;
         releasing = spare;
         record(files.from(begin).without(spare));
       }
     }
-  }
-
-  /** Older programs expect file ids without gaps. */
-  private boolean allowsGaps() {
-    return FeatureGate.LOG_FILE_GAPS.isOpenAt(superblocks.durableLevel());
   }
 
   private boolean isTooMany() {
@@ -261,7 +239,7 @@ final class Segments {
   /** The log is durable up to this place; adds the next segment in time. */
   void logReached(long segment, int offset) {
     boolean soon = offset > segmentBytes / 8 || segmentBytes - offset < maxBatchBytes;
-    soon |= shouldLeave(segment) || (files.last() == 1 && offset > SECOND_FILE_AT_BYTES);
+    soon |= files.last() == 1 && offset > SECOND_FILE_AT_BYTES;
     if (soon && files.last() <= segment && !extending) {
       extending = true;
       boolean wantsFile = cramped && files.files().size() < limit.wantedFiles();

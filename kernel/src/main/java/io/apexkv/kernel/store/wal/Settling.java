@@ -15,12 +15,16 @@ import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
 import io.apexkv.kernel.store.superblock.SuperblockStore;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
  * The end of a recovery: makes the disk what the superblock is about to say, then writes that. A
  * crash anywhere in between leaves a directory from which the next recovery does the same again.
+ *
+ * <p>This also <em>lifts</em> an older directory to {@link ClusterLevel#OLDEST}. Its log was read
+ * by the rules of its own level, and no other file changes: every decoder reads the older formats.
  */
 final class Settling {
 
@@ -40,6 +44,7 @@ final class Settling {
   private List<DamagedRange> zeros = List.of();
   private List<FileId> unrecorded = List.of();
   private @Nullable SuperblockStore superblocks;
+  private boolean hasEnded;
 
   Settling(
       Disk disk,
@@ -162,16 +167,17 @@ final class Settling {
         new SuperblockStore(superblockFiles, content(), sequence, this::superblockDurable);
     superblocks = store;
     store.logDurable(Math.max(replay.last().sequence, content().durableSequence()));
-    store.write(GroupLog.withHardStates(content(), replay.groups()));
+    store.write(GroupLog.withHardStates(content(), replay.groups()).raisedTo(ClusterLevel.OLDEST));
   }
 
-  /** The first time, recovery has ended; from then on the log wants to know. */
+  /** Recovery ends when older programs refuse the directory; from then on the log wants to know. */
   private void superblockDurable() {
     SuperblockStore store = Known.value(superblocks, "the superblock was written by its store");
-    if (store.durableVersion() == 1) {
-      wal.recovered(replay, store, end);
-    } else {
+    if (hasEnded) {
       wal.superblockDurable();
+    } else if (store.durableLevel() >= ClusterLevel.OLDEST) {
+      hasEnded = true;
+      wal.recovered(replay, store, end);
     }
   }
 

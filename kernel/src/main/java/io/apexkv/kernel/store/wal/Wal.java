@@ -19,7 +19,6 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockNotes;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
 import io.apexkv.kernel.store.superblock.SuperblockStore;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.function.ObjLongConsumer;
 
@@ -212,9 +211,6 @@ public final class Wal implements LogGauge {
       }
       if (serving && !isHeld() && !notes().isClosing()) {
         segments.giveBack(last.sequence == 0 ? segment : last.segment, last.end());
-        if (last.end() > 0 && segments.shouldLeave(segment)) {
-          leaveEarly();
-        }
       }
       restoreHardStates(); // they may fit now that the disk is known to be full
     }
@@ -400,19 +396,6 @@ public final class Wal implements LogGauge {
   }
 
   /**
-   * Stages the last durable entries of a group once more, all or none, into an empty batch. Until
-   * that is durable they are read from their old place.
-   */
-  public boolean relocate(long group, long firstIndex, int count, ByteBuffer entries, int length) {
-    GroupLog log = staging(group);
-    Check.that(firstIndex + count - 1 == log.stagedLastIndex, "they end the log", firstIndex);
-    long termBefore = log.index.termBefore(firstIndex);
-    log.isRelocating = writer.again(group, firstIndex, termBefore, count, entries, length);
-    coversMore |= log.isRelocating;
-    return log.isRelocating;
-  }
-
-  /**
    * Stages entries for holes, which begin the buffer; copies them. A batch has one such call for a
    * group, behind all its others.
    *
@@ -440,9 +423,6 @@ public final class Wal implements LogGauge {
     if (leavesEarly || offset + writer.sectoredBytes(offset == 0) > segmentBytes) {
       segment++;
       offset = 0;
-    }
-    if (notes().allows(FeatureGate.PLAIN_BATCHES)) {
-      writer.tellPlain();
     }
     FileId file = segments().file(segment);
     int bytes = writer.build(sectors, segment, file, offset, nextSequence, last, groups());

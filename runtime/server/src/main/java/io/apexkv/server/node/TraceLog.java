@@ -108,13 +108,22 @@ public final class TraceLog implements RuntimeHost.Traces {
       case MERGED -> say(Level.INFO, event, group, "runs", first, "bytes", second);
       case SCRUBBED -> say(Level.INFO, event, group, "bytes", first, "millis", second);
       case WRITES_WAIT -> say(Level.TRACE, event, group, "connection", first, "bytes", second);
-      case ENTRIES_RELOCATED, ENTRIES_PARKED ->
-          say(Level.INFO, event, group, "index", first, "entries", second);
+      case PEER_TOO_OLD -> warnOfOldPeer(first, second);
+      case ENTRIES_PARKED -> say(Level.INFO, event, group, "index", first, "entries", second);
       case HINTS_DELIVERED -> say(Level.INFO, event, group, "keyspace", first, "hints", second);
       case COPIES_REPAIRED -> say(Level.INFO, event, group, "keyspace", first, "writes", second);
       case TOMBSTONES_FORGOTTEN ->
           say(Level.INFO, event, group, "keyspace", first, "tombstones", second);
     }
+  }
+
+  private static void warnOfOldPeer(long peer, long level) {
+    LOG.atWarn()
+        .addKeyValue("peer", peer)
+        .addKeyValue("peerLevel", level)
+        .log(
+            "PEER_TOO_OLD: this node exchanges no data with that peer. Restart the peer with this"
+                + " node's version, and without --hold-level");
   }
 
   private static void warnOfOutage(long group, long millis) {

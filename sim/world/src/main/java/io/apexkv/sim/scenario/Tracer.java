@@ -158,7 +158,7 @@ final class Tracer implements WorldObserver {
       case WRITES_WAIT -> "lets writes wait for room";
       case LONG_OUTAGE -> "warns that its keys have lost " + first / 1000 + " s to an outage";
       case ENTRIES_PARKED -> "parks " + second + " entries, from index " + first;
-      case ENTRIES_RELOCATED -> "writes " + second + " entries again, from index " + first;
+      case PEER_TOO_OLD -> "ignores node " + first + ", which is at level " + second;
       case HINTS_DELIVERED -> "has delivered " + second + " hints";
       case COPIES_REPAIRED -> "has taken " + second + " writes from another copy";
       case TOMBSTONES_FORGOTTEN -> "forgets " + second + " tombstones";
