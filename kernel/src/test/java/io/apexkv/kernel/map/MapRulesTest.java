@@ -52,9 +52,7 @@ class MapRulesTest {
   }
 
   @Test
-  void twoServersCanSwapTheirAddressesFromLevel2On() {
-    refused(new MapChange.Move(1, "h:2"), "from level 2 on");
-    map = map.withLevel(2);
+  void twoServersCanSwapTheirAddresses() {
     refused(new MapChange.Move(1, "0.0.0.0:1"), "nobody can connect");
     refused(new MapChange.Move(9, "h:9"), "no server 9");
     granted(new MapChange.Move(1, "h:2"));
@@ -214,12 +212,10 @@ class MapRulesTest {
   }
 
   @Test
-  void crossPartitionTransactionsNeedLevelThreeAndStayEnabled() {
+  void crossPartitionTransactionsHaveTheirOwnChangeAndStayEnabled() {
     MapChange enable = new MapChange.EnableCrossPartitionTransactions();
-    refused(enable, "need level 3");
     granted(new SetPolicy(map.policy().withCrossPartitionTransactions()));
     assertFalse(map.policy().crossPartitionTransactions());
-    map = map.withLevel(3);
     granted(enable);
     assertTrue(map.isAsFounded());
     granted(new SetPolicy(new Policy(5, 100)));

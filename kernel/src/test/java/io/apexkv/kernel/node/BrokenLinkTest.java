@@ -25,8 +25,7 @@ final class BrokenLinkTest {
   private int follower;
   private int relay;
 
-  private void start(int level) {
-    cluster.raiseLevel(level);
+  private void start() {
     cluster.run(4000);
     leader = cluster.elect(1).node;
     follower = leader % 3 + 1;
@@ -53,7 +52,7 @@ final class BrokenLinkTest {
   @ParameterizedTest
   @ValueSource(strings = {"closed", "silent", "deaf", "mute"})
   void forwardsAndReplicatesWithinFourElectionTimeouts(String how) {
-    start(4);
+    start();
     breakLink(how);
     assertEquals(List.of(new BrokenLink(follower, relay)), brokenLinks(leader));
     assertEquals(List.of(new BrokenLink(leader, relay)), brokenLinks(follower));
@@ -65,17 +64,10 @@ final class BrokenLinkTest {
     assertEquals(1, cluster.server(leader).traced("PEER_RELAYED"));
   }
 
-  @Test
-  void nothingIsRelayedAtLevel3() {
-    start(3);
-    breakLink("closed");
-    assertEquals(List.of(), brokenLinks(leader));
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"closed", "silent"})
   void noRequestFailsWhenTheLinkReturns(String how) {
-    start(4);
+    start();
     breakLink(how);
     cluster.delayMillis = 5;
     cluster.healAll();
@@ -95,7 +87,7 @@ final class BrokenLinkTest {
 
   @Test
   void noWriteFollowsALostOne() {
-    start(4);
+    start();
     breakLink("closed");
     MiniClient client = operator.client(follower);
     cluster.lose(PeerFrame.RELAY);
@@ -111,7 +103,7 @@ final class BrokenLinkTest {
 
   @Test
   void framesOfAnEarlierTunnelAreIgnored() {
-    start(4);
+    start();
     List<ByteBuffer> old = new ArrayList<>();
     cluster.fate =
         (from, to, frame) -> {
@@ -133,7 +125,7 @@ final class BrokenLinkTest {
 
   @Test
   void aPeerRestartsBehindAHalfOpenConnection() {
-    start(4);
+    start();
     breakLink("silent");
     cluster.disconnect(follower, relay);
     cluster.server(follower).boot();
@@ -145,7 +137,7 @@ final class BrokenLinkTest {
 
   @Test
   void aLateConnectionDoesNotLookLikeAnOlderDisk() {
-    start(4);
+    start();
     List<ByteBuffer> late = new ArrayList<>();
     cluster.fate =
         (from, to, frame) -> {

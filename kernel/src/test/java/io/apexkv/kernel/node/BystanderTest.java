@@ -17,7 +17,6 @@ import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -49,7 +48,7 @@ final class BystanderTest {
     server.config =
         server.config.with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 256 << 10));
     cluster.setKnobs(Knobs.DEFAULT.with(Knob.EXPIRY_BATCH_KEYS, KEYS / 2));
-    cluster.raiseLevel(ClusterLevel.THREE);
+    cluster.restartEach();
     cluster.elect(1);
     client = connect();
     bystander = connect();

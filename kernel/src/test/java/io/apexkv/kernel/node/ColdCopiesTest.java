@@ -108,7 +108,6 @@ final class ColdCopiesTest {
 
   @Test
   void theyMoveToAServerThatJoins() {
-    cluster.levelOfNewcomers = 2;
     operator.join(1);
     cluster.await(
         () -> Objects.requireNonNull(operator.map(1).server(4)).isMember(), "it is a member");

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys expire on disk exactly as they do in memory. Server 3 never spills, and is the measure. */
 final class ColdExpiryTest {
@@ -41,7 +40,7 @@ final class ColdExpiryTest {
             .with(Knob.EXPIRY_BATCH_KEYS, BATCH_KEYS)
             .with(Knob.EXPIRY_CHECK_KEYS, BATCH_KEYS / 4)
             .with(Knob.LEASE_BATCH_KEYS, BATCH_KEYS));
-    cluster.raiseLevel(2);
+    cluster.restartEach();
     client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
   }
 
@@ -200,11 +199,8 @@ final class ColdExpiryTest {
     cluster.assertEqualReplicas(1);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void leasesAndLocksOnDiskGetFreshTimeAfterAnOutage(int level) {
-    cluster.raiseLevel(level);
-    client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
+  @Test
+  void leasesAndLocksOnDiskGetFreshTimeAfterAnOutage() {
     fillLease("long", 150);
     run("RENEW long #" + 2 * HOUR_MILLIS);
     fill(120, "LOCK long? #" + 2 * HOUR_MILLIS);
@@ -226,8 +222,6 @@ final class ColdExpiryTest {
 
   /** Starts a reset of 40 leases and a lock, and returns the token of the lock's holder. */
   private long beginLongReset() {
-    cluster.raiseLevel(3);
-    client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
     for (int i = 0; i < 40; i++) {
       run("GRANT l" + i + " x #" + HOUR_MILLIS);
       run(
@@ -294,11 +288,6 @@ final class ColdExpiryTest {
     run("FENCE lock #" + holder + "; PUT hot 2");
     cluster.await(() -> !isResetPending(), "the reset ends");
     cluster.assertEqualReplicas(1);
-  }
-
-  @Test
-  void aTtlClauseReadsNoLengthBelowLevel3() {
-    MiniClient.assertBegins("UNSUPPORTED", MiniTransaction.run(client, "PUT a 1; TTL a #1"));
   }
 
   @Test

@@ -278,7 +278,7 @@ final class ColdKeysTest {
   }
 
   @Test
-  void belowLevel3AFollowerFetchesAnotherStateIfATableIsDamaged() {
+  void aFollowerRepairsADamagedTable() {
     start(3, Configs.SMALL, EARLY);
     write("a", "1");
     cool();
@@ -298,15 +298,6 @@ final class ColdKeysTest {
   }
 
   @Test
-  void belowLevel3ARequestForALengthGetsTheValue() {
-    start(3, Configs.SMALL, EARLY);
-    write("a", "1");
-    MiniClient forwarded = MiniClient.ordered(cluster, cluster.follower(1), ++connections);
-    forwarded.send(ClientCommand.GET, ClientFrame.FLAG_LENGTH, new Payload().string("a"));
-    assertEquals(ClientAnswer.VALUE, ClientFrame.command(forwarded.frame(), 0));
-  }
-
-  @Test
   void theTablesOfDeletedKeysGo() {
     start(1, Configs.SMALL, EARLY);
     for (int i = 0; i < 500; i++) {
@@ -319,21 +310,5 @@ final class ColdKeysTest {
         .forEach(
             key -> assertEquals("OK", client.ask(ClientCommand.DEL, new Payload().string(key))));
     cluster.await(() -> server.bytesOf(FileId.Kind.TABLE) < 100_000, "the tables go");
-  }
-
-  @Test
-  void nothingSpillsWhileAnyServerCouldNotReadTables() {
-    cluster = new MiniCluster(3, 1);
-    for (MiniServer server : cluster.servers) {
-      server.config = server.config.with(EARLY);
-    }
-    cluster.raiseLevel(1);
-    connect();
-    for (int i = 0; i < 50; i++) {
-      write("k" + i, "v".repeat(4000));
-    }
-    assertEquals(0, cluster.elect(1).bytesOf(FileId.Kind.TABLE));
-    cluster.raiseLevel(2);
-    cluster.await(() -> cluster.server(1).bytesOf(FileId.Kind.TABLE) > 0, "keys leave memory");
   }
 }

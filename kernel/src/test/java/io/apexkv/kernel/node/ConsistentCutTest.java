@@ -16,7 +16,6 @@ import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,18 +25,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The write pause, the cut search and the change capture, against whole nodes. */
 final class ConsistentCutTest {
-  private final MiniCluster cluster = atLevel3();
+  private final MiniCluster cluster = new MiniCluster(3, 1);
   private final MiniServer leader = cluster.elect(1);
   private final MiniClient writer = MiniClient.ordered(cluster, leader, 1);
   private final MiniClient backup = MiniClient.ordered(cluster, leader, 2);
   private final CutSearch search = new CutSearch(1, 1);
   private final ChangeStreamReader reader = new ChangeStreamReader();
-
-  private static MiniCluster atLevel3() {
-    MiniCluster cluster = new MiniCluster(3, 1);
-    cluster.raiseLevel(ClusterLevel.THREE);
-    return cluster;
-  }
 
   private static ByteBuffer ask(MiniClient by, int command, Payload payload, int expected) {
     by.send(command, payload);
@@ -147,7 +140,6 @@ final class ConsistentCutTest {
   void aCaptureIsLostWhenItsReplicaFetchesASnapshot() {
     Limits shortLog = Configs.SMALL.but().walSegmentBytes(64 << 10).keptLogBytes(64 << 10).build();
     MiniCluster nodes = new MiniCluster(3, 1, shortLog);
-    nodes.raiseLevel(ClusterLevel.THREE);
     MiniClient client = MiniClient.ordered(nodes, nodes.elect(1), 1);
     MiniServer lagging = nodes.follower(1);
     MiniClient capturing = MiniClient.ordered(nodes, lagging, 2);

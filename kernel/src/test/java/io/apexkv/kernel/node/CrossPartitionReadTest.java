@@ -40,7 +40,6 @@ final class CrossPartitionReadTest {
 
   @BeforeEach
   void enable() {
-    cluster.raiseLevel(4);
     cluster.electAll();
     assertEquals("OK", operator.ask(1, new MapChange.EnableCrossPartitionTransactions()));
     for (int group = 1; group <= 3; group++) {

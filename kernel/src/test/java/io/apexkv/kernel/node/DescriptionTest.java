@@ -2,6 +2,7 @@ package io.apexkv.kernel.node;
 
 import static io.apexkv.kernel.node.MiniClient.string;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.kit.Configs;
@@ -64,7 +65,8 @@ final class DescriptionTest {
     assertTrue(p99PutMicros >= 2_000 && p99PutMicros <= 6_000, "p99 of puts: " + p99PutMicros);
     assertEquals("model", string(frame));
     assertEquals(0, frame.getLong(), "snapshot bytes");
-    assertEquals(0, frame.getLong(), "no incarnation below level 2");
+    assertNotEquals(0, server.kernel.map().incarnation());
+    assertEquals(server.kernel.map().incarnation(), frame.getLong(), "incarnation");
     assertEquals(2, frame.getInt(), "partitions");
     for (int partition = 0; partition < 2; partition++) {
       assertEquals(8, frame.getInt());

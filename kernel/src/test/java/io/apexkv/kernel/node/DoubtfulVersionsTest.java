@@ -85,7 +85,6 @@ final class DoubtfulVersionsTest {
     cluster.await(() -> cluster.leader(1) == survivor, "the survivor leads");
     cluster.fate = (sender, receiver, frame) -> bringsTheJump(frame) ? 0 : 1;
     MiniServer joined = operator.join(survivor.node);
-    joined.level = 2;
     cluster.restart(joined);
     cluster.await(() -> joined.kernel.view(1).appliedIndex() > sure, "it applies such writes");
     assertTrue(watch(joined, 901).news().startsWith("BUSY"));
@@ -101,7 +100,6 @@ final class DoubtfulVersionsTest {
     cluster.await(() -> cluster.leader(1) == survivor, "the survivor leads");
     cluster.fate = (sender, receiver, frame) -> bringsTheJump(frame) ? 0 : 1;
     MiniServer joined = operator.join(survivor.node);
-    joined.level = 2;
     cluster.restart(joined);
     cluster.await(() -> joined.kernel.view(1).appliedIndex() > sure, "it applies such writes");
     cluster.run(500);

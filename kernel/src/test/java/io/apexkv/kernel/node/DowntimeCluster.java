@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** A cluster at level 2 whose servers stop and start, with a client at its leader. */
+/** A cluster whose servers stop and start, with a client at its leader. */
 final class DowntimeCluster {
 
   static final long MINUTE = 60_000;
@@ -23,7 +23,7 @@ final class DowntimeCluster {
   DowntimeCluster(MiniCluster mini) {
     this.mini = mini;
     mini.wallAheadMillis = 1_790_000_000_000L;
-    mini.raiseLevel(2);
+    mini.awaitMap();
     mini.run(10);
   }
 

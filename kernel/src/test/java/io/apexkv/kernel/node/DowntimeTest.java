@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import static io.apexkv.kernel.node.DowntimeCluster.HOUR;
 import static io.apexkv.kernel.node.DowntimeCluster.MINUTE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.node.MiniClient.Payload;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** From level 2 on, a time to live is real time. */
+/** A time to live is real time. */
 final class DowntimeTest {
 
   private DowntimeCluster cluster = new DowntimeCluster(3);
@@ -58,18 +59,14 @@ final class DowntimeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void aNewClusterHasItsLevelBeforeItTakesAKey(int size) {
+  void aNewClusterHasItsIdentityBeforeItTakesAKey(int size) {
     MiniCluster mini = new MiniCluster(size, 1);
-    for (MiniServer server : mini.servers) {
-      server.level = 2;
-      mini.restart(server);
-    }
     mini.await(() -> mini.server(1).kernel.view(1).term() > 0, "an election");
-    assertEquals(2, mini.server(1).kernel.map().level());
+    assertNotEquals(0, mini.server(1).kernel.map().incarnation());
   }
 
   @Test
-  void aSoleServerLeadsAsSoonAsItHasItsLevel() {
+  void aSoleServerLeadsAsSoonAsItHasItsMap() {
     cluster = new DowntimeCluster(1);
     assertTrue(cluster.mini.server(1).kernel.groups().group(1).isLeader());
   }

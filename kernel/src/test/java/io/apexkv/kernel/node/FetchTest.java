@@ -11,7 +11,6 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.PeerFrame;
 import org.junit.jupiter.api.Test;
 
@@ -91,7 +90,6 @@ final class FetchTest {
 
   @Test
   void noFetchBeginsBeforeAFenceIsDurable() {
-    cluster.raiseLevel(ClusterLevel.FOUR);
     cluster.run(1_000);
     lag();
     Payload users = new Payload().u64(0).raw(UserCodec.encode(UsersTest.withAdmin(UserTable.OPEN)));

@@ -58,17 +58,6 @@ final class FreshTimeTest {
   }
 
   @Test
-  void aLeaseOfALowerLevelGetsTheTimeThatItHadLeft() {
-    MiniCluster old = new MiniCluster(1, 1);
-    MiniTransaction.run(new MiniClient(old, old.elect(1), 1), "GRANT l - #9000");
-    cluster = new DowntimeCluster(old);
-    long leftMillis = Long.parseLong(cluster.run("TTL l").substring("THEN #".length()));
-    cluster.down(HOUR);
-    cluster.start(1);
-    cluster.assertLeft(leftMillis, "l");
-  }
-
-  @Test
   void aLongStallOfAllServersIsAnOutageThoughTheTermStays() {
     cluster.run("GRANT l - #2000");
     cluster.run("PUT plain 1 #9000");

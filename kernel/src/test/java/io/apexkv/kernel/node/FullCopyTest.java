@@ -16,7 +16,6 @@ final class FullCopyTest {
   @Test
   void tombstonesAreForgottenAlthoughItOmitsThoseOfAbsentKeys() {
     MiniCluster cluster = new MiniCluster(3, 1);
-    cluster.raiseLevel(3);
     cluster.electAll();
     MiniKeyspace carts = MiniKeyspace.carts(new MiniOperator(cluster), false);
     assertEquals("-", carts.put(3, "own", "value"));
@@ -39,7 +38,6 @@ final class FullCopyTest {
   @Test
   void aFullDiskTakesTheValueThatBlocksForgetting() {
     MiniCluster cluster = new MiniCluster(3, 1);
-    cluster.raiseLevel(3);
     cluster.electAll();
     MiniKeyspace carts = MiniKeyspace.carts(new MiniOperator(cluster), false);
     assertEquals("-", carts.put(3, "own", "value"));

@@ -24,7 +24,6 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
@@ -141,9 +140,7 @@ final class HistoryKeyspaceTest {
   }
 
   @Test
-  void level3TakesLongerTransactionsAndCachesTheirResults() {
-    cluster.raiseLevel(ClusterLevel.THREE);
-    history.connect(cluster.elect(1));
+  void aTransactionWithTalliesMayBeLongerAndItsResultIsCached() {
     Payload write =
         history.payload(
             MiniClient.head(1, history.client.newSession(), 1, 1).u8(ClientCommand.HISTORY_WRITE),
@@ -185,19 +182,6 @@ final class HistoryKeyspaceTest {
           .forEach(row -> values.add(row.value()));
     }
     return values;
-  }
-
-  @Test
-  void talliesNeedLevel3() {
-    String comparison =
-        clause(RevisionClause.HAS_LEASE, RevisionClause.EQUAL, 0, 0, 0, "a", "b", "");
-    for (String request :
-        List.of(
-            MiniHistory.compare(comparison, ""),
-            MiniHistory.transactWithTallies(put("a", "", 0)))) {
-      history.send(request);
-      assertBegins("UNSUPPORTED: COMPARE and TALLY need level 3", history.client.text());
-    }
   }
 
   @Test
@@ -330,10 +314,6 @@ final class HistoryKeyspaceTest {
     fill(400, lease);
     history.write(delete("k1", "k3"));
     String misses = range("a", "k0", 0, 0) + range("k1", "k3", 0, 0) + range("l", "\0", 0, 0);
-    history.send(guarded(RevisionClause.REVOKE, lease, misses, ""));
-    assertBegins("BUSY: lease guards and HOLD need level 4", history.client.text());
-
-    cluster.raiseLevel(ClusterLevel.FOUR);
     restartWith(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 512));
     history.send(guarded(RevisionClause.REVOKE, lease, misses + "x", ""));
     assertBegins("MALFORMED: a lease guard", history.client.text());
@@ -380,10 +360,6 @@ final class HistoryKeyspaceTest {
 
   @Test
   void aHoldRestartsTheGraceOnlyForARevisionThatItWouldEnd() {
-    history.send(clause(RevisionClause.HOLD, 2, 0));
-    assertBegins("BUSY: lease guards and HOLD need level 4", history.client.text());
-    cluster.raiseLevel(ClusterLevel.FOUR);
-    history.connect(cluster.elect(1));
     history.write(put("a", "old", 0));
     history.ok(clause(RevisionClause.COMPACT, history.write(put("a", "new", 0)), 0));
 
@@ -455,10 +431,8 @@ final class HistoryKeyspaceTest {
     history.connect(survivor);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void aRefoundingDropsAnUnfinishedImportFromLevel3On(int level) {
-    cluster.raiseLevel(level);
+  @Test
+  void aRefoundingDropsAnUnfinishedImport() {
     MiniServer survivor = cluster.elect(1);
     history.connect(survivor);
     String create =
@@ -467,8 +441,7 @@ final class HistoryKeyspaceTest {
     cluster.isolate(survivor);
     cluster.run(1000);
     refoundOn(survivor);
-    assertEquals(
-        level == 3 ? RevisionAnswer.OK : RevisionAnswer.NAME_TAKEN, history.ask(create).status());
+    assertEquals(RevisionAnswer.OK, history.ask(create).status());
   }
 
   @Test
@@ -575,8 +548,6 @@ final class HistoryKeyspaceTest {
   @Test
   void noDamagedRequestStopsANode() {
     String compare = clause(RevisionClause.HAS_VALUE, RevisionClause.LESS, 0, 0, 0, "a", "c", "v");
-    cluster.raiseLevel(3);
-    history.connect(cluster.elect(1));
     String tally = history.ok(MiniHistory.compare(compare, "")).tally();
     List<String> good =
         List.of(
@@ -603,13 +574,5 @@ final class HistoryKeyspaceTest {
     assertTrue(refused > 200 && refused < 1800, refused + " were refused");
     cluster.assertNobodyHalted();
     cluster.assertEqualReplicas(1);
-  }
-
-  @Test
-  void nothingIsWrittenBelowLevel2() {
-    MiniCluster old = new MiniCluster(1, 1);
-    history.client = new MiniClient(old, old.elect(1), 1);
-    history.send(clause(RevisionClause.CREATE, 0, 0, 0, 0, "past", "", ""));
-    assertBegins("BUSY: keyspaces with history need level 2", history.client.text());
   }
 }

@@ -45,7 +45,6 @@ final class LeafRepairTest {
     cluster = new MiniCluster(copies, 1);
     operator = new MiniOperator(cluster);
     cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 32 << 10));
-    cluster.raiseLevel(3);
     carts =
         new MiniKeyspace(
             operator,

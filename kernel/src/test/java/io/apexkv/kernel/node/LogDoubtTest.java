@@ -29,7 +29,6 @@ class LogDoubtTest {
 
   @BeforeEach
   void starveGroup1() {
-    cluster.raiseLevel(2);
     cluster.electAll();
     operator.client(cluster.elect(2).node).write(cluster.keyOf(2, "k"), "kept");
     cluster.run(50);

@@ -20,7 +20,6 @@ class LogEndCheckpointTest {
 
   @BeforeEach
   void copyTheLog() {
-    cluster.raiseLevel(2);
     cluster.electAll();
     operator.client(1).write("k", "old");
     cluster.run(200);

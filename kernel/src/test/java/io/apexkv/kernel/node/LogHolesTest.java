@@ -26,8 +26,7 @@ class LogHolesTest {
   private final List<MiniServer> all = List.of(cluster.servers);
 
   @BeforeEach
-  void riseToLevel2() {
-    cluster.raiseLevel(2);
+  void elect() {
     cluster.electAll();
     cluster.run(50);
   }

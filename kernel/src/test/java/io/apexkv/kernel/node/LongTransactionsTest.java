@@ -14,7 +14,6 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
@@ -42,7 +41,6 @@ final class LongTransactionsTest {
 
   LongTransactionsTest() {
     cluster = new MiniCluster(3, 1, LIMITS);
-    cluster.raiseLevel(ClusterLevel.TWO);
     client = MiniClient.ordered(cluster, cluster.elect(1), 1);
   }
 
@@ -126,7 +124,6 @@ final class LongTransactionsTest {
   @Test
   void operationsSeeEarlierOnesAndAFailureChangesNothing() {
     cluster = new MiniCluster(3, 1, LIMITS, new LateEngine.Factory());
-    cluster.raiseLevel(ClusterLevel.TWO);
     client = MiniClient.ordered(cluster, cluster.elect(1), 1);
     List<String> counts = IntStream.range(0, 80).mapToObj(i -> "INCR n" + i % 2 + " #1").toList();
     assertTrue(run(counts, 0).endsWith(" #39 #39 #40 #40"));
@@ -150,7 +147,6 @@ final class LongTransactionsTest {
     Limits limits = LIMITS.but().tailBytes(128 << 10).pendingBytes(128 << 10).build();
     int chunks = MemoryPools.leastChunks(1, 3, limits, 64 << 10) + 12;
     cluster = new MiniCluster(3, 1, limits, EngineFactory.MEMORY, chunks);
-    cluster.raiseLevel(ClusterLevel.TWO);
     client = MiniClient.ordered(cluster, cluster.elect(1), 1);
     int keys = 0;
     do {
@@ -173,13 +169,6 @@ final class LongTransactionsTest {
     List<String> longer = puts(500, "v".repeat(20));
     client.send(ClientCommand.LONG_TXN, stage(longer, 10_000));
     assertEquals(LongTxn.NEEDS_PADDING, client.frame().get(ClientFrame.HEADER_BYTES));
-  }
-
-  @Test
-  void itNeedsLevel2() {
-    cluster = new MiniCluster(1, 1);
-    client = MiniClient.ordered(cluster, cluster.elect(1), 1);
-    assertTrue(run(puts(1, "v"), 0).startsWith("UNSUPPORTED: LONG_TXN needs level 2"));
   }
 
   private ByteBuffer mark() {

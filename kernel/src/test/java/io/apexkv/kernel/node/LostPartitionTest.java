@@ -12,7 +12,6 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.wal.ParkedHeader;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +42,6 @@ final class LostPartitionTest {
   private final MiniOperator operator = new MiniOperator(cluster);
   private MiniServer survivor = cluster.server(1);
   private List<Integer> lost = List.of();
-  private boolean isAtLevel2;
   private int stuck;
   private int healthy;
 
@@ -51,9 +49,6 @@ final class LostPartitionTest {
     operator.join(1);
     operator.join(1);
     operator.settle(1);
-    if (isAtLevel2) {
-      cluster.raiseLevel(ClusterLevel.TWO);
-    }
     cluster.run(25_000); // the leaders find their places
     survivor = Objects.requireNonNull(cluster.leader(0));
     List<Integer> led =
@@ -97,7 +92,7 @@ final class LostPartitionTest {
   }
 
   @Test
-  void aFewUncommittedEntriesAreRelocatedSoThatTheOtherPartitionsGoOn() {
+  void aFewUncommittedEntriesAreParkedSoThatTheOtherPartitionsGoOn() {
     loseAMajorityDuringWrites(1);
     assertEquals("OK", writeUntilRefused());
   }
@@ -110,7 +105,7 @@ final class LostPartitionTest {
   }
 
   @Test
-  void atLevel2TheyAreParkedAndCommittedWhenTheMajorityIsBack() {
+  void manyAreParkedAndCommittedWhenTheMajorityIsBack() {
     park();
     long lastIndex = survivor.kernel.view(stuck).lastIndex();
     cluster.restart(survivor);
@@ -147,7 +142,6 @@ final class LostPartitionTest {
   }
 
   private void park() {
-    isAtLevel2 = true;
     loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
     assertEquals("OK", writeUntilRefused());
     assertTrue(survivor.bytesOf(FileId.Kind.PARKED) > (long) MORE_THAN_A_BATCH * VALUE.length());

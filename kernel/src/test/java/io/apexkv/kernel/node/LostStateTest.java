@@ -35,7 +35,6 @@ final class LostStateTest {
 
   private static MiniCluster cluster(int size, int groups, Limits limits) {
     MiniCluster cluster = new MiniCluster(size, groups, limits);
-    cluster.raiseLevel(2);
     cluster.electAll();
     return cluster;
   }
@@ -195,7 +194,7 @@ final class LostStateTest {
     MiniServer leader = cluster.elect(1);
     GroupView view = leader.kernel.view(1);
     long applied = view.appliedIndex();
-    assertTrue(leader.kernel.stateRepair().discardState(DamagedPart.STATE, 1, applied));
+    leader.kernel.stateRepair().discardState(DamagedPart.STATE, 1, applied);
     assertNotEquals(Role.LEADER, view.role());
     awaitHealed(cluster);
     assertEquals(1, leader.traced("SNAPSHOT_FETCHED 1"));
@@ -229,7 +228,6 @@ final class LostStateTest {
   void theMapAndTheConfigurationComeBackWithThePeersSnapshot() {
     MiniCluster cluster = cluster(2, 1, LIMITS);
     MiniOperator operator = new MiniOperator(cluster);
-    cluster.levelOfNewcomers = 2;
     MiniServer joined = operator.join(1);
     operator.settle(1);
     write(cluster, 1, 60);

@@ -75,9 +75,12 @@ final class MembershipTest {
   }
 
   @Test
-  void aClusterThatNeverChangesHasNoGroupZero() {
+  void aClusterThatNeverChangesWritesOneMap() {
+    cluster.awaitMap();
+    long version = cluster.server(1).kernel.mapVersion();
     write(1, "a");
-    assertFalse(cluster.server(1).kernel.hasMapGroup());
+    operator.settle(1);
+    assertEquals(version, cluster.server(1).kernel.mapVersion());
     assertEquals(3, operator.map(1).servers().size());
   }
 

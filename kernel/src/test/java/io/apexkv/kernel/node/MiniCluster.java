@@ -62,9 +62,6 @@ final class MiniCluster {
   /** The memory of servers that join. */
   int chunksOfNewcomers = MANY_CHUNKS;
 
-  /** The level of their program. */
-  int levelOfNewcomers;
-
   private final List<Message> messages = new ArrayList<>();
 
   /** By pair of nodes: connections so far, odd while there is one. */
@@ -132,7 +129,6 @@ final class MiniCluster {
     server.files.put(Superblock.FILE, Configs.superblock(config));
     servers = Arrays.copyOf(servers, node);
     servers[node - 1] = server;
-    server.level = levelOfNewcomers;
     server.boot();
     connectAll();
     return server;
@@ -266,14 +262,18 @@ final class MiniCluster {
     connectAll();
   }
 
-  /** Restarts all servers with the program of a level, and runs until all have risen to it. */
-  void raiseLevel(int level) {
+  /** Restarts one server after the other, so that a changed configuration takes effect. */
+  void restartEach() {
     for (MiniServer server : servers) {
-      server.level = level;
       restart(server);
     }
+    awaitMap();
+  }
+
+  /** Runs until every server has the map that the first leader of group 0 writes. */
+  void awaitMap() {
     for (MiniServer server : servers) {
-      await(() -> server.kernel.map().level() == level, "the level rises");
+      await(() -> server.kernel.map().incarnation() != 0, "the first map");
     }
   }
 
@@ -284,12 +284,12 @@ final class MiniCluster {
     }
   }
 
-  /** Restarts all servers at level 2, with a rule for when keys leave their memory. */
+  /** Restarts all servers with a rule for when keys leave their memory. */
   void spill(MemtableFlushPolicy spilling) {
     for (MiniServer server : servers) {
       server.config = server.config.with(spilling);
     }
-    raiseLevel(2);
+    restartEach();
     electAll();
   }
 

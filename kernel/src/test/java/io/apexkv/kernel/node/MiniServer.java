@@ -90,8 +90,8 @@ final class MiniServer extends BareHost {
   private final List<Runnable> heldReads = new ArrayList<>();
   private final List<Runnable> sent = new ArrayList<>();
 
-  /** Of the program that the next boot starts. At level 0, group 0 begins only when it is used. */
-  int level;
+  /** Of the program that the next boot starts. */
+  int level = Compatibility.PROGRAM_LEVEL;
 
   /** While set, its handshakes are those of a release: neither side makes a claim. */
   boolean isRelease;

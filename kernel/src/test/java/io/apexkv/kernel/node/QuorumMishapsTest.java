@@ -23,8 +23,7 @@ final class QuorumMishapsTest {
     return new KeyspaceSettings("carts", 3, read, write, false, 200);
   }
 
-  private MiniKeyspace create(int level, int read, int write) {
-    cluster.raiseLevel(level);
+  private MiniKeyspace create(int read, int write) {
     return new MiniKeyspace(operator, settings(read, write));
   }
 
@@ -45,7 +44,7 @@ final class QuorumMishapsTest {
 
   @Test
   void afterClocksWereSetBackAllKeysAreWritableInTheOrderOfTime() {
-    MiniKeyspace carts = create(2, 3, 1);
+    MiniKeyspace carts = create(3, 1);
     writeAhead(carts, DAY_MILLIS);
     assertEquals(0, stampAhead());
     assertEquals("-", carts.put(2, "new", "tea"));
@@ -77,7 +76,7 @@ final class QuorumMishapsTest {
   @Test
   void oneClockThatIsBehindGivesStampsNoLead() {
     cluster.wallAheadMillis = DAY_MILLIS;
-    MiniKeyspace carts = create(2, 2, 2);
+    MiniKeyspace carts = create(2, 2);
     assertEquals("-", carts.put(2, "ada", "milk"));
     cluster.server(1).wallAheadMillis = -DAY_MILLIS;
     cluster.run(500);
@@ -86,16 +85,8 @@ final class QuorumMishapsTest {
   }
 
   @Test
-  void belowLevel2ServersReportStampsThatBlockWrites() {
-    MiniKeyspace carts = create(1, 2, 2);
-    writeAhead(carts, DAY_MILLIS);
-    assertNotEquals(0, stampAhead());
-    assertEquals(0, operator.map(1).keyspaces().clocksMeetMillis());
-  }
-
-  @Test
   void aNameIsNotServedAgainWhileAServerTakesWritesForTheDroppedKeyspace() {
-    MiniKeyspace carts = create(2, 3, 1);
+    MiniKeyspace carts = create(3, 1);
     MapChange again = new MapChange.CreateKeyspace(settings(3, 1));
     int leader = cluster.elect(0).node;
     MiniServer away = cluster.follower(0);
@@ -129,7 +120,7 @@ final class QuorumMishapsTest {
 
   @Test
   void aWriteThatAllCopiesRefuseHasFailedUnlessAnAnswerIsMissing() {
-    MiniKeyspace carts = create(2, 2, 2);
+    MiniKeyspace carts = create(2, 2);
     fillDisks(carts);
     cluster.fate = (sender, receiver, frame) -> 2;
     assertBegins("LOG_FULL: a write in 'carts' needs 2", carts.put(1, "ada", "milk"));

@@ -1,10 +1,8 @@
 package io.apexkv.kernel.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -27,19 +25,6 @@ class QuorumScanTest {
 
   /** What was written. */
   private final TreeMap<String, String> model = new TreeMap<>();
-
-  private void upgrade(int... nodes) {
-    for (int node : nodes) {
-      cluster.server(node).level = Compatibility.PROGRAM_LEVEL;
-      cluster.restart(cluster.server(node));
-    }
-  }
-
-  private MiniKeyspace create(boolean isSloppy) {
-    upgrade(1, 2, 3, 4, 5);
-    cluster.await(() -> operator.map(1).level() > 0, "the level rises");
-    return MiniKeyspace.carts(operator, isSloppy);
-  }
 
   private void fill(MiniKeyspace carts, int keys) {
     MiniClient client = operator.client(1);
@@ -73,7 +58,7 @@ class QuorumScanTest {
 
   @Test
   void pagesHaveTheKeysOfAnyRangeInOrderWhileKeysComeAndGo() {
-    MiniKeyspace carts = create(false);
+    MiniKeyspace carts = MiniKeyspace.carts(operator, false);
     assertEquals(List.of(), scan(1));
     fill(carts, 600);
     Random random = new Random(1);
@@ -98,7 +83,7 @@ class QuorumScanTest {
 
   @Test
   void theLongestKeysAndValuesComeOneByOne() {
-    MiniKeyspace carts = create(false);
+    MiniKeyspace carts = MiniKeyspace.carts(operator, false);
     for (int i = 0; i < 10; i++) {
       model.put("k".repeat(4089) + i, "v".repeat(8 << 10));
     }
@@ -110,7 +95,7 @@ class QuorumScanTest {
 
   @Test
   void aCopyThatWasAwayNeitherHidesWritesNorBringsDeletedKeysBack() {
-    MiniKeyspace carts = create(false);
+    MiniKeyspace carts = MiniKeyspace.carts(operator, false);
     String deleted = carts.keyOn(1, 2, 3);
     carts.put(1, deleted, "old");
     cluster.fate = (from, to, frame) -> from == 1 || to == 1 ? 0 : 1;
@@ -132,7 +117,7 @@ class QuorumScanTest {
 
   @Test
   void aScanFailsIfAnyPartitionLacksItsQuorumThoughStandInsServeGets() {
-    MiniKeyspace carts = create(true);
+    MiniKeyspace carts = MiniKeyspace.carts(operator, true);
     String key = carts.keyOn(1, 2, 3);
     carts.put(3, key, "v");
     cluster.kill(cluster.server(1));
@@ -149,7 +134,7 @@ class QuorumScanTest {
 
   @Test
   void lostQuestionsAreRepeated() {
-    fill(create(false), 20);
+    fill(MiniKeyspace.carts(operator, false), 20);
     long untilNanos = cluster.now + 100 * MiniCluster.MILLI;
     cluster.fate =
         (from, to, frame) ->
@@ -159,9 +144,9 @@ class QuorumScanTest {
 
   @Test
   void scansAreWholeWhileCopiesMove() {
-    MiniKeyspace carts = create(false);
+    MiniKeyspace carts = MiniKeyspace.carts(operator, false);
     fill(carts, 60);
-    upgrade(operator.join(1).node);
+    operator.join(1);
     assertEquals("OK", operator.ask(1, new MapChange.Leave(2)));
     int duringMoves = 0;
     for (int i = 0; i < 1000 && !operator.map(1).isGone(2); i++) {
@@ -175,7 +160,7 @@ class QuorumScanTest {
 
   @Test
   void manyPagesAtOnceTakeTurns() {
-    fill(create(false), 40);
+    fill(MiniKeyspace.carts(operator, false), 40);
     MiniClient client = operator.client(1);
     for (int i = 0; i < 30; i++) {
       client.send(ClientCommand.IN_KEYSPACE, MiniScan.request(0, 0, "key" + i, "", ""));
@@ -185,21 +170,5 @@ class QuorumScanTest {
     }
     client.send(ClientCommand.IN_KEYSPACE, MiniScan.request(0, 0, "only a prefix"));
     assertTrue(client.text().startsWith("MALFORMED"));
-  }
-
-  @Test
-  void noServerIsAskedForKeysBeforeAllCanUnderstandIt() {
-    upgrade(1, 2, 3, 4);
-    fill(MiniKeyspace.carts(operator, false), 20);
-    cluster.fate =
-        (from, to, frame) -> {
-          assertFalse(PeerFrame.kind(frame, 0) == PeerFrame.LIST);
-          return 1;
-        };
-    assertTrue(scan(1).getFirst().startsWith("UNSUPPORTED: a quorum keyspace has scans only from"));
-    cluster.fate = (from, to, frame) -> 1;
-    upgrade(5);
-    cluster.await(() -> operator.map(1).level() > 0, "the level rises");
-    assertEquals(modelled("", "", ""), scan(1));
   }
 }

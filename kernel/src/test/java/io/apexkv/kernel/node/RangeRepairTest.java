@@ -27,14 +27,7 @@ final class RangeRepairTest {
   private MiniCluster cluster = new MiniCluster(1, 1);
   private int connections;
 
-  /** The tables are written at level 2, as by the last release. */
   private void start(int servers) {
-    startAtLevel2(servers);
-    cluster.raiseLevel(3);
-    cluster.elect(1);
-  }
-
-  private void startAtLevel2(int servers) {
     cluster = new MiniCluster(servers, 1);
     cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 64 << 10));
     MiniClient client = connect(cluster.elect(1));
@@ -280,23 +273,6 @@ final class RangeRepairTest {
       client.write(prefix + i, "-".repeat(4000));
     }
     cluster.run(100);
-  }
-
-  @Test
-  void belowLevel3TheLastReplicasKeepTheirKeysUntilTheUpgrade() {
-    startAtLevel2(3);
-    cluster.lose(PeerFrame.STATE_OFFER);
-    List.of(cluster.servers).forEach(server -> corrupt(server, 20 + server.node));
-    scrubAll();
-    cluster.run(100);
-    cluster.healAll();
-    cluster.run(300);
-    assertEquals(3, traced("DAMAGE_FOUND"));
-    assertEquals(value(50), connect(cluster.elect(1)).read(key(50)));
-    cluster.raiseLevel(3);
-    cluster.elect(1);
-    scrubAll();
-    assertAllRepair();
   }
 
   @Test

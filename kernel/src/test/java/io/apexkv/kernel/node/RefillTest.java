@@ -27,7 +27,6 @@ final class RefillTest {
   private final MiniServer damaged = cluster.server(1);
 
   private MiniKeyspace filled(int read, int write) {
-    cluster.raiseLevel(2);
     MiniKeyspace carts =
         new MiniKeyspace(operator, new KeyspaceSettings("carts", 3, read, write, false, 100));
     for (int i = 0; i < 40; i++) {
@@ -104,7 +103,7 @@ final class RefillTest {
     damaged.diskHeld = true;
     carts.send(operator.client(2), ClientCommand.PUT, "pending", "v");
     cluster.run(10);
-    assertTrue(damaged.kernel.stateRepair().refill());
+    damaged.kernel.stateRepair().refill();
     damaged.diskHeld = false;
     awaitRefilled(carts);
     carts.awaitServed();
@@ -163,7 +162,6 @@ final class RefillTest {
     cluster.kill(damaged);
     cluster.run(400);
     assertEquals("OK", operator.ask(2, new MapChange.Replace(1)));
-    cluster.levelOfNewcomers = 2;
     operator.join(2);
     cluster.await(() -> seen.row().partitionsHeldBy(4) != 0, "the move ends");
     seen.awaitServed();

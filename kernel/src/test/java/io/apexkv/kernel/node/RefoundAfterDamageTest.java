@@ -33,7 +33,6 @@ final class RefoundAfterDamageTest {
   private void begin(MiniCluster made) {
     cluster = made;
     operator = new MiniOperator(cluster);
-    cluster.raiseLevel(2);
     cluster.electAll();
     write("kept", "<kept>");
   }

@@ -35,16 +35,15 @@ final class RefoundedNumbersTest {
   private long kept;
   private long lost;
 
-  private void begin(int level) {
+  private void begin() {
     cluster.wallAheadMillis = 1_800_000_000_000L;
-    cluster.raiseLevel(level);
     cluster.elect(1);
     kept = put(2, "a", "kept");
     cluster.assertEqualReplicas(1);
   }
 
-  private void refoundAt(int level) {
-    begin(level);
+  private void loseWritesAndRefound() {
+    begin();
     survivor.kernel.admin(cluster.now, AdminOrder.DRAIN);
     cluster.await(() -> survivor.traced("DRAINED") > 0, "it has stopped");
     cluster.kill(survivor);
@@ -89,7 +88,7 @@ final class RefoundedNumbersTest {
 
   @Test
   void keysKeepTheirVersionsAndAPlaceInTheLostHistoryIsGone() {
-    refoundAt(2);
+    loseWritesAndRefound();
     assertEquals(kept, version(1, "a"));
     long now = ask(1, ClientCommand.READ_INDEX, new Payload().u64(1), ClientAnswer.INDEX);
     assertTrue(watch(901, lost).news().startsWith("GONE"));
@@ -105,7 +104,7 @@ final class RefoundedNumbersTest {
 
   @Test
   void theJumpOutlivesItsEntryInSnapshotsAndTransfers() {
-    refoundAt(2);
+    loseWritesAndRefound();
     long last = 0;
     while (survivor.kernel.view(1).firstIndex() < lost) {
       last = put(1, "a", "v".repeat(8_000));
@@ -113,7 +112,6 @@ final class RefoundedNumbersTest {
     cluster.restart(survivor);
     cluster.run(1_000);
     MiniServer joined = operator.join(1);
-    joined.level = 2;
     cluster.restart(joined);
     operator.settle(1);
     assertEquals("", survivor.halted + joined.halted);
@@ -124,7 +122,7 @@ final class RefoundedNumbersTest {
 
   @Test
   void writesOfADeposedLeaderStayWithoutTheNumbersThatItsSuccessorGave() {
-    begin(2);
+    begin();
     cluster.fate =
         (sender, receiver, frame) ->
             sender != 1 && PeerFrame.kind(frame, 0) == PeerFrame.PRE_VOTE ? 0 : 1;
@@ -166,11 +164,10 @@ final class RefoundedNumbersTest {
 
   @Test
   void aServerThatJoinedTheLostOnesIsRefusedAndOneThatJoinsTheSurvivorsIsNot() {
-    begin(2);
+    begin();
     cluster.kill(survivor);
     cluster.run(1_000);
     MiniServer ofLost = operator.join(2);
-    ofLost.level = 2;
     cluster.restart(ofLost);
     cluster.await(() -> ofLost.kernel.claim().lineage() != 0, "it knows its cluster");
     cluster.run(10);
@@ -191,11 +188,5 @@ final class RefoundedNumbersTest {
         own.rejectionReason(
             new HandshakeClaim(
                 4, 1L << 40, 1, own.identity(), 0, List.of(), false, RecentBoots.NONE)));
-  }
-
-  @Test
-  void belowLevel2NoEntryIsWrittenThatAReleaseCannotRead() {
-    refoundAt(1);
-    assertTrue(put(1, "a", "new") <= lost);
   }
 }

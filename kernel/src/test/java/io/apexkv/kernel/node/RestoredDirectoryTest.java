@@ -48,7 +48,6 @@ final class RestoredDirectoryTest {
       Sectors.ofLog(server.config.cluster(), server.node)
           .stamp(SNAPSHOT, 0, snapshot, 0, Sectors.BLOCK_BYTES, 1, 0);
     }
-    server.level = 2;
     server.files.clear();
     server.files.put(Superblock.FILE, superblock.array());
     server.files.put(SNAPSHOT, snapshot.array());

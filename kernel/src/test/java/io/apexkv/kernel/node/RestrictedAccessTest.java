@@ -13,7 +13,6 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.util.Objects;
@@ -29,7 +28,6 @@ final class RestrictedAccessTest {
 
   private static MiniCluster cluster(int size) {
     MiniCluster cluster = MiniCluster.elected(size, 1, Configs.SMALL);
-    cluster.raiseLevel(ClusterLevel.FOUR);
     cluster.electAll();
     return cluster;
   }

@@ -9,7 +9,6 @@ import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,7 +69,6 @@ final class ResultQuotaTest {
 
   @BeforeEach
   void fillTheQuota() {
-    cluster.raiseLevel(ClusterLevel.TWO);
     oldest = new Session(GREEDY, 1);
     oldest.client.write(big, "v".repeat(8000));
     assertEquals(RESULTS, oldest.run(readBig));

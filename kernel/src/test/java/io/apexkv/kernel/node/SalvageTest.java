@@ -47,7 +47,6 @@ final class SalvageTest {
   private void start(int servers) {
     cluster = new MiniCluster(servers, 1);
     cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 64 << 10));
-    cluster.raiseLevel(3);
     cluster.elect(1);
   }
 
@@ -378,7 +377,6 @@ final class SalvageTest {
 
   @Test
   void aMissingValueOutsideASalvageIsABug() {
-    cluster.raiseLevel(3);
     cluster.elect(1);
     MiniHistory history = new MiniHistory(cluster, 0);
     history.write(MiniHistory.put("key", marked(), 0));

@@ -33,7 +33,6 @@ final class ScrubTest {
   private final MiniServer follower;
 
   ScrubTest() {
-    cluster.raiseLevel(2);
     leader = cluster.elect(1);
     follower = cluster.follower(1);
   }

@@ -138,7 +138,6 @@ final class SmallDiskTest {
     cluster = new MiniCluster(3, 1, LIMITS);
     MiniServer slow = cluster.server(1);
     slow.diskBytes = 1L << 30;
-    cluster.raiseLevel(2);
     client = connect();
     overwrite(400, 400);
     cluster.run(100);
@@ -160,7 +159,6 @@ final class SmallDiskTest {
   @Test
   void theBallastHasRoomForSnapshotsWhenSomebodyElseFillsTheDisk() {
     only.diskBytes = 1L << 30;
-    cluster.raiseLevel(2);
     client = connect();
     overwrite(150, 150);
     cluster.run(100);
@@ -175,7 +173,6 @@ final class SmallDiskTest {
   @Test
   void aScrubRestoresBallastThatSomebodyHasDeletedOrCutShort() {
     only.diskBytes = 1L << 30;
-    cluster.raiseLevel(2);
     client = connect();
     overwrite(150, 150);
     cluster.run(100);

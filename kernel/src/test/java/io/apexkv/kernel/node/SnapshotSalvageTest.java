@@ -61,16 +61,11 @@ final class SnapshotSalvageTest {
   private final Map<String, String> model = new TreeMap<>();
 
   private void start(int size, boolean hasTables) {
-    start(size, hasTables, 3);
-  }
-
-  private void start(int size, boolean hasTables, int level) {
     cluster = new MiniCluster(size, 1, LostStateTest.LIMITS);
     operator = new MiniOperator(cluster);
     if (hasTables) {
       cluster.spill(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 128 << 10));
     }
-    cluster.raiseLevel(level);
     cluster.electAll();
   }
 
@@ -218,8 +213,8 @@ final class SnapshotSalvageTest {
   }
 
   /** The memtable shadows values of the tables, and loses the block with a tombstone. */
-  private void loseShadowingItems(int level) {
-    start(1, true, level);
+  private void loseShadowingItems() {
+    start(1, true);
     fill("key", KEYS);
     fill("key", 30);
     assertEquals(
@@ -230,29 +225,14 @@ final class SnapshotSalvageTest {
 
   @Test
   void lostKeysDoNotFallBackToTheTables() {
-    loseShadowingItems(3);
+    loseShadowingItems();
     refound(GroupReport.SALVAGEABLE);
     assertTrue(lostKeys().size() <= 5);
   }
 
   @Test
-  void withoutAKeyFilterOnlyTheReadableItemsStay() {
-    loseShadowingItems(2);
-    cluster.raiseLevel(3);
-    refound(GroupReport.INCOMPLETE);
-    SalvageCounts counts = counts();
-    int lost = lostKeys().size();
-    assertEquals(items(), counts.keptKeys());
-    assertTrue(counts.removedKeys() > KEYS / 3, counts::toString);
-    assertTrue(lost > KEYS / 2 && items() > 0, lost + " lost");
-  }
-
-  /** A snapshot of level 2 has no key filter, so any key may have been in its lost part. */
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void olderValuesAndDeletedKeysReturnAndNoReadableKeyIsRemoved(int level) {
-    loseShadowingItems(level);
-    cluster.raiseLevel(3);
+  void olderValuesAndDeletedKeysReturnAndNoReadableKeyIsRemoved() {
+    loseShadowingItems();
     SalvageCounts counts = refoundKeepingOlderValues();
     for (int i = 0; i < 100; i++) {
       MiniClient.assertBegins("key" + i + "@", operator.client(1).read("key" + i));
@@ -862,19 +842,8 @@ final class SnapshotSalvageTest {
   }
 
   @Test
-  void aSnapshotWithoutBoundariesIsAnnouncedAsIncompleteAndEndsAtTheCorruption() {
-    start(1, false, 2);
-    fill("key", KEYS);
-    corrupt(1, file -> file.length() / 2);
-    cluster.raiseLevel(3);
-    refound(GroupReport.INCOMPLETE);
-    assertEquals(KEYS / 2.0, lostKeys().size(), 10);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void withoutAnyHeaderAllFilesStayForTheCheckpoint(int level) {
-    start(1, true, level);
+  void withoutAnyHeaderAllFilesStayForTheCheckpoint() {
+    start(1, true);
     fill("key", KEYS);
     corrupt(1, _ -> 0);
     Map<FileId, byte[]> before = cluster.server(1).copyOfFiles();

@@ -14,6 +14,7 @@ import io.apexkv.kernel.store.superblock.SuperblockFile;
 import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -24,18 +25,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two clusters with one id, and a server of one at an address of the other. */
 class StrangerTest {
 
-  private static final int HELD = 1;
-  private static final int RISEN = 2;
-
   /** New directories for three servers, of which the first few run. */
-  private static MiniCluster formatted(long seed, int level, int running) {
+  private static MiniCluster formatted(long seed, int running) {
     MiniCluster cluster = new MiniCluster(3, 1);
     for (MiniServer server : cluster.servers) {
       cluster.kill(server);
       server.files.clear();
       server.files.put(Superblock.FILE, Configs.superblock(server.config));
       server.seed = 1000 * seed + 100L * server.node;
-      server.level = level;
     }
     for (int node = 1; node <= running; node++) {
       cluster.restart(cluster.server(node));
@@ -43,15 +40,15 @@ class StrangerTest {
     return cluster;
   }
 
-  private static MiniCluster founded(long seed, int level, int running) {
-    MiniCluster cluster = formatted(seed, level, running);
+  private static MiniCluster founded(long seed, int running) {
+    MiniCluster cluster = formatted(seed, running);
     cluster.run(1_000);
     return cluster;
   }
 
   /** Server 3 of another cluster, with more boots and a longer log than ours. */
-  private static Map<FileId, byte[]> stranger(int level) {
-    MiniCluster other = founded(2, level, 3);
+  private static Map<FileId, byte[]> stranger() {
+    MiniCluster other = founded(2, 3);
     for (int boot = 0; boot < 10; boot++) {
       start(other, 3, other.server(3).copyOfFiles());
     }
@@ -106,125 +103,84 @@ class StrangerTest {
 
   @Test
   void aMajorityDrawsTheIncarnationAndTheLastFounderGetsIt() {
-    MiniCluster cluster = founded(1, RISEN, 2);
+    MiniCluster cluster = founded(1, 2);
     long incarnation = cluster.server(1).kernel.map().incarnation();
     assertNotEquals(0, incarnation);
-    assertNotEquals(incarnation, founded(2, RISEN, 2).server(1).kernel.map().incarnation());
+    assertNotEquals(incarnation, founded(2, 2).server(1).kernel.map().incarnation());
 
     cluster.restart(cluster.server(3));
     cluster.await(() -> superblock(cluster.server(3)).lineage() == incarnation, "it has saved it");
   }
 
-  @Test
-  void levelThreeWaitsForTheLastFounder() {
-    MiniCluster cluster = founded(1, 3, 2);
-    assertEquals(2, cluster.server(1).kernel.map().level());
-    cluster.restart(cluster.server(3));
-    cluster.await(() -> cluster.server(1).kernel.map().level() == 3, "the level rises");
-  }
-
   /** Three founders, of which the last dies after the others have heard it, before any election. */
-  private static MiniCluster withEarlyCrash(int levelOfLast) {
-    MiniCluster cluster = formatted(1, 3, 2);
+  private static MiniCluster withEarlyCrash() {
+    MiniCluster cluster = formatted(1, 2);
     cluster.lose(PeerFrame.PRE_VOTE);
-    cluster.server(3).level = levelOfLast;
     cluster.restart(cluster.server(3));
     cluster.run(50);
     cluster.kill(cluster.server(3));
     cluster.run(50);
-    assertEquals(0, cluster.server(1).kernel.map().level());
+    assertEquals(0, cluster.server(1).kernel.map().incarnation());
     return cluster;
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aFounderThatDiesEarlyCostsNoMoreThanALateOne(boolean othersRestart) {
-    MiniCluster cluster = withEarlyCrash(3);
+    MiniCluster cluster = withEarlyCrash();
     if (othersRestart) {
       cluster.restart(cluster.server(1));
       cluster.restart(cluster.server(2));
     }
     cluster.healAll();
     cluster.run(2_000);
-    assertEquals(2, cluster.server(1).kernel.map().level());
+    assertNotEquals(0, cluster.server(1).kernel.map().incarnation());
     cluster.restart(cluster.server(3));
-    cluster.await(() -> cluster.server(3).kernel.map().level() == 3, "the level rises");
+    cluster.await(() -> cluster.server(3).kernel.map().incarnation() != 0, "it has the map");
   }
 
   @Test
   void survivorsThatRestartWithDataDoNotWaitForAFounderThatDiedEarly() {
-    MiniCluster cluster = withEarlyCrash(3);
+    MiniCluster cluster = withEarlyCrash();
     cluster.healAll();
     cluster.lose(PeerFrame.APPEND_ANSWER); // the logs get entries, but nothing commits
     cluster.run(2_000);
-    assertEquals(0, cluster.server(1).kernel.map().level());
+    assertEquals(0, cluster.server(1).kernel.map().incarnation());
     cluster.restart(cluster.server(1));
     cluster.restart(cluster.server(2));
     cluster.healAll();
     assertServes(cluster);
-    assertEquals(2, cluster.server(1).kernel.map().level());
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, HELD})
-  void anOlderFounderReturnsToAnEmptyClusterThatHasRestarted(int level) {
-    MiniCluster cluster = withEarlyCrash(level);
-    cluster.restart(cluster.server(1));
-    cluster.restart(cluster.server(2));
-    cluster.healAll();
-    assertServes(cluster);
-    cluster.restart(cluster.server(3));
-    cluster.run(2_000);
-    assertEquals(level, cluster.server(1).kernel.map().level());
-    assertEquals("", cluster.server(3).halted);
+    assertNotEquals(0, cluster.server(1).kernel.map().incarnation());
   }
 
   @Test
-  void anOlderFounderThatDiesEarlyStillHoldsTheLevel() {
-    MiniCluster cluster = withEarlyCrash(0);
-    cluster.healAll();
-    assertServes(cluster);
-    assertEquals(0, cluster.server(1).kernel.map().level());
-
-    cluster.restart(cluster.server(1));
-    cluster.restart(cluster.server(2));
-    assertServes(cluster);
-    assertEquals(0, cluster.server(1).kernel.map().level());
-  }
-
-  @Test
-  void aStrangerOfAnyLevelHaltsNobodyOfAnyLevel() {
-    for (int theirs = HELD; theirs <= RISEN; theirs++) {
-      Map<FileId, byte[]> stranger = stranger(theirs);
-      for (int ours = HELD; ours <= RISEN; ours++) {
-        for (MiniCluster cluster :
-            new MiniCluster[] {formatted(1, ours, 2), founded(1, ours, 2), founded(1, ours, 3)}) {
-          Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
-          start(cluster, 3, stranger);
-          assertFalse(cluster.connected(1, 3));
-          assertServes(cluster);
-          start(cluster, 3, real);
-          cluster.assertEqualReplicas(1);
-        }
-      }
+  void aStrangerHaltsNobodyInAnyPhaseOfTheFounding() {
+    Map<FileId, byte[]> stranger = stranger();
+    for (MiniCluster cluster : List.of(formatted(1, 2), founded(1, 2), founded(1, 3))) {
+      Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
+      start(cluster, 3, stranger);
+      assertFalse(cluster.connected(1, 3));
+      assertServes(cluster);
+      start(cluster, 3, real);
+      cluster.assertEqualReplicas(1);
     }
   }
 
   @Test
   void aStrangerIsToldApartAlthoughBothSidesHaveMoreBootsThanTheOtherHasHeard() {
-    MiniCluster cluster = founded(1, HELD, 3);
+    MiniCluster cluster = founded(1, 3);
     start(cluster, 1, cluster.server(1).copyOfFiles());
-    start(cluster, 3, stranger(HELD));
+    start(cluster, 3, stranger());
     assertFalse(cluster.connected(1, 3));
     assertServes(cluster);
   }
 
   @Test
   void aStrangerOfAReleaseMarksNothingAndIsForgotten() {
-    MiniCluster cluster = founded(1, HELD, 3);
+    MiniCluster cluster = founded(1, 3);
     Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
     cluster.server(3).isRelease = true;
-    start(cluster, 3, stranger(HELD));
+    start(cluster, 3, stranger());
     assertEquals(1, cluster.server(1).traced("STRANGER 0 3"));
     assertServes(cluster);
     start(cluster, 3, real);
@@ -234,7 +190,7 @@ class StrangerTest {
 
   @Test
   void aReleaseThatStillRunsIsBelieved() {
-    MiniCluster cluster = founded(1, HELD, 3);
+    MiniCluster cluster = founded(1, 3);
     Map<FileId, byte[]> old = cluster.server(3).copyOfFiles();
     cluster.server(3).isRelease = true;
     start(cluster, 3, old);
@@ -244,30 +200,27 @@ class StrangerTest {
 
   @Test
   void aNewlyFormattedDirectoryNeverGetsIn() {
-    for (int level = HELD; level <= RISEN; level++) {
-      MiniCluster cluster = founded(1, level, 3);
-      MiniServer third = cluster.server(3);
-      third.files.clear();
-      third.files.put(Superblock.FILE, Configs.superblock(third.config));
-      for (int boot = 0; boot < 3; boot++) {
-        start(cluster, 3, third.copyOfFiles());
-        assertTrue(third.halted.contains("with another data directory"), third.halted);
-        assertFalse(cluster.connected(1, 3));
-      }
-      assertServes(cluster);
+    MiniCluster cluster = founded(1, 3);
+    MiniServer third = cluster.server(3);
+    third.files.clear();
+    third.files.put(Superblock.FILE, Configs.superblock(third.config));
+    for (int boot = 0; boot < 3; boot++) {
+      start(cluster, 3, third.copyOfFiles());
+      assertTrue(third.halted.contains("with another data directory"), third.halted);
+      assertFalse(cluster.connected(1, 3));
     }
+    assertServes(cluster);
   }
 
   @Test
   void anOlderCopyFromBeforeTheIdentityIsStoppedAlsoAfterAReadmission() {
-    MiniCluster cluster = founded(1, HELD, 3);
+    MiniCluster cluster = withEarlyCrash();
     MiniServer third = cluster.server(3);
     Map<FileId, byte[]> old = third.copyOfFiles();
-    for (MiniServer server : cluster.servers) {
-      server.level = RISEN;
-      cluster.restart(server);
-    }
-    cluster.await(() -> superblock(cluster.server(1)).lineage() != 0, "the level has risen");
+    cluster.healAll();
+    cluster.restart(third);
+    cluster.await(() -> superblock(cluster.server(1)).lineage() != 0, "it has an identity");
+    cluster.run(1_000);
     start(cluster, 3, old);
     assertTrue(third.halted.contains("'apex readmit'"), third.halted);
     for (int attempt = 0; attempt < 2; attempt++) {
@@ -279,7 +232,6 @@ class StrangerTest {
 
   private static MiniServer join(MiniCluster cluster) {
     MiniServer joiner = new MiniOperator(cluster).join(1);
-    joiner.level = cluster.server(1).level;
     start(cluster, joiner.node, joiner.copyOfFiles());
     return joiner;
   }
@@ -329,20 +281,9 @@ class StrangerTest {
   }
 
   @Test
-  void aStrangerThatAJoinerHeardBeforeTheLevelRoseHaltsNoFounder() {
-    MiniCluster cluster = founded(1, HELD, 3);
-    joinBeside(cluster, stranger(HELD));
-    for (MiniServer server : cluster.servers) {
-      server.level = RISEN;
-      cluster.restart(server);
-    }
-    assertTheJoinerLetsTheFounderIn(cluster);
-  }
-
-  @Test
   void aStrangerWithoutAClusterThatAJoinerHeardFirstHaltsNoFounder() {
-    MiniCluster cluster = founded(1, RISEN, 3);
-    MiniCluster unfounded = formatted(2, RISEN, 0);
+    MiniCluster cluster = founded(1, 3);
+    MiniCluster unfounded = formatted(2, 0);
     for (int boot = 0; boot < 2; boot++) {
       start(unfounded, 3, unfounded.server(3).copyOfFiles());
     }
@@ -352,11 +293,10 @@ class StrangerTest {
 
   @Test
   void aJoinersDirectoryFromBeforeItsFirstStartIsStopped() {
-    MiniCluster cluster = founded(1, RISEN, 3);
+    MiniCluster cluster = founded(1, 3);
     MiniServer joiner = join(cluster);
     Superblock unused =
         Superblock.joined(joiner.config.cluster(), joiner.node, 1)
-            .with(Superblock.AT_LEVEL_2)
             .with(cluster.server(1).kernel.claim().identity());
     ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
     for (long sequence = 1; sequence <= 2; sequence++) {
@@ -369,7 +309,7 @@ class StrangerTest {
 
   /** Copies all directories, and starts the copies elsewhere a few times. */
   private static MiniCluster twinOf(MiniCluster cluster, int boots) {
-    MiniCluster twin = formatted(2, RISEN, 0);
+    MiniCluster twin = formatted(2, 0);
     for (int boot = 0; boot < boots; boot++) {
       for (int node = 1; node <= 3; node++) {
         start(twin, node, (boot == 0 ? cluster : twin).server(node).copyOfFiles());
@@ -388,7 +328,7 @@ class StrangerTest {
 
   @Test
   void aCopyOfTheClusterHaltsNobodyWhoHasWrittenSinceHoweverFarItHasCome() {
-    MiniCluster cluster = founded(1, RISEN, 3);
+    MiniCluster cluster = founded(1, 3);
     MiniCluster twin = twinOf(cluster, 3);
     write(cluster, 1);
     write(twin, 30);
@@ -411,14 +351,14 @@ class StrangerTest {
 
   @Test
   void aCopyOfTheClusterHaltsNoIdleServer() {
-    MiniCluster cluster = founded(1, RISEN, 3);
+    MiniCluster cluster = founded(1, 3);
     assertKeptOut(cluster, twinOf(cluster, 2).server(3));
   }
 
   @Test
   @Tag("full")
   void aCopyOfTheClusterHaltsNobodyAfterMoreBootsThanItTells() {
-    MiniCluster cluster = founded(1, RISEN, 3);
+    MiniCluster cluster = founded(1, 3);
     MiniCluster twin = twinOf(cluster, 1);
     write(cluster, 1);
     write(twin, 30);
@@ -432,7 +372,7 @@ class StrangerTest {
 
   @Test
   void aServerThatHasJoinedACopyOfTheClusterHaltsNobody() {
-    MiniCluster cluster = founded(1, RISEN, 3);
+    MiniCluster cluster = founded(1, 3);
     MiniCluster twin = twinOf(cluster, 1);
     twin.elect(1);
     MiniServer joined = new MiniOperator(twin).join(1);
@@ -444,7 +384,7 @@ class StrangerTest {
   /** Until they meet server 3, they are exactly what older copies of the twin's directories are. */
   @Test
   void goodDirectoriesThatACopyOfTheClusterHasRefusedComeBack() {
-    MiniCluster cluster = founded(1, RISEN, 3);
+    MiniCluster cluster = founded(1, 3);
     Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
     Map<FileId, byte[]> copy = twinOf(cluster, 3).server(3).copyOfFiles();
     cluster.kill(cluster.server(3));

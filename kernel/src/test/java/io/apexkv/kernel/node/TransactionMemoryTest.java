@@ -9,7 +9,6 @@ import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.store.EngineFactory;
-import io.apexkv.kernel.wire.ClusterLevel;
 import org.junit.jupiter.api.Test;
 
 /** No transaction stops a node: not with full memory, and not while a snapshot is taken. */
@@ -55,7 +54,6 @@ final class TransactionMemoryTest {
   @Test
   void keptResultsCountAsMemoryUntilTheyAreAcknowledgedOrTheirSessionEnds() {
     MiniCluster cluster = small(3);
-    cluster.raiseLevel(ClusterLevel.TWO);
     MiniClient client = new MiniClient(cluster, cluster.elect(1), 1);
     // Any other caller would reach its share first.
     cluster

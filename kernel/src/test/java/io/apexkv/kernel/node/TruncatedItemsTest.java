@@ -9,7 +9,6 @@ import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -61,7 +60,7 @@ final class TruncatedItemsTest {
     Run(MemtableFlushPolicy policy) {
 
       server.config = server.config.with(policy);
-      cluster.raiseLevel(ClusterLevel.THREE);
+      cluster.restartEach();
       client = MiniClient.ordered(cluster, cluster.elect(1), 1);
     }
 

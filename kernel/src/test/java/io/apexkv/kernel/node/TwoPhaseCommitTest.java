@@ -33,7 +33,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,8 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Cross-partition transactions, with separate and with fused steps. In their text, $2 stands for a
  * key of group 2.
  */
-@ParameterizedClass
-@ValueSource(ints = {3, 4})
 final class TwoPhaseCommitTest {
 
   private static final Pattern KEY = Pattern.compile("\\$(\\d)");
@@ -50,19 +47,8 @@ final class TwoPhaseCommitTest {
   private final MiniCluster cluster = new MiniCluster(3, 3);
   private final MiniOperator operator = new MiniOperator(cluster);
 
-  private final int level;
-
-  /** The coordinator's entries up to the commit point, without a conflict. */
-  private final int entriesToDecide;
-
-  TwoPhaseCommitTest(int level) {
-    this.level = level;
-    entriesToDecide = level == 3 ? 2 : 1;
-  }
-
   @BeforeEach
   void enable() {
-    cluster.raiseLevel(level);
     cluster.electAll();
     assertBegins("REFUSED: all keys", run("PUT $1 a; PUT $2 b"));
     assertEquals("OK", operator.ask(1, new MapChange.EnableCrossPartitionTransactions()));
@@ -151,10 +137,8 @@ final class TwoPhaseCommitTest {
 
   @Test
   void fusesTheCoordinatorsStepsUnlessItsClausesObject() {
-    assertEquals(level == 3 ? 4 : 2, coordinatorEntries("PUT $1 a; PUT $2 b", "THEN"));
-    assertEquals(
-        level == 3 ? 4 : 2,
-        coordinatorEntries("PRESENT $1; ABSENT $2; DEL $2; ELSE; GET $1", "ELSE a"));
+    assertEquals(2, coordinatorEntries("PUT $1 a; PUT $2 b", "THEN"));
+    assertEquals(2, coordinatorEntries("PRESENT $1; ABSENT $2; DEL $2; ELSE; GET $1", "ELSE a"));
     assertEquals(4, coordinatorEntries("ABSENT $1; PUT $2 c; ELSE; GET $2", "ELSE b"));
     assertEquals(4, coordinatorEntries("INCR $1 #1; PUT $2 c", "NOT_A_NUMBER"));
     String value = "x".repeat(5000);
@@ -396,8 +380,7 @@ final class TwoPhaseCommitTest {
     send(coordinator, "PUT $1 a; PUT $2 b");
     cluster.fate =
         (_, _, frame) ->
-            PeerFrame.group(frame, 0) == 1
-                    && coordinator.kernel.view(1).lastIndex() >= first + entriesToDecide
+            PeerFrame.group(frame, 0) == 1 && coordinator.kernel.view(1).lastIndex() >= first + 1
                 ? 0
                 : 1;
     cluster.run(3000);
@@ -440,7 +423,7 @@ final class TwoPhaseCommitTest {
   @Test
   void keepsItsIntentsWhileTheDecisionIsInDoubt() {
     MiniServer coordinator = cluster.elect(1);
-    long decideIndex = coordinator.kernel.view(1).lastIndex() + entriesToDecide;
+    long decideIndex = coordinator.kernel.view(1).lastIndex() + 1;
     MiniClient client = send(coordinator, "PUT $1 a; PUT $2 b");
     // The followers store DECIDE, but the leader does not learn of that.
     cluster.fate =

@@ -31,7 +31,6 @@ final class TxnContentionTest {
   private record Writer(MiniClient client, String text) {}
 
   TxnContentionTest() {
-    cluster.raiseLevel(4);
     cluster.electAll();
     assertEquals("OK", operator.ask(1, new MapChange.EnableCrossPartitionTransactions()));
     cluster.run(3000);

@@ -14,7 +14,6 @@ import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -37,7 +36,6 @@ final class UserFencingTest {
   private long connections = 100;
 
   private MiniServer followerOfBothGroups() {
-    cluster.raiseLevel(ClusterLevel.FOUR);
     int first = cluster.elect(0).node;
     int second = cluster.elect(1).node;
     return cluster.server(first == second ? first % 3 + 1 : 6 - first - second);
@@ -249,21 +247,5 @@ final class UserFencingTest {
     Payload refound = new Payload().u64(0).u64(50).u64(lost[0]).u64(lost[1]);
     assertEquals("OK", asServer(away).ask(ClientCommand.REFOUND, refound));
     cluster.await(() -> away.kernel.users().isSure(), "the survivor's users");
-  }
-
-  @Test
-  void framesHaveNoIndexBelowLevelFour() {
-    MiniCluster old = MiniCluster.elected(3, 1, Configs.SMALL);
-    old.raiseLevel(ClusterLevel.THREE);
-    old.fate =
-        (_, _, frame) -> {
-          assertEquals(0, PeerFrame.usersIndex(frame, 0));
-          return 1;
-        };
-    MiniClient client = MiniClient.ordered(old, old.follower(0), 1);
-    Payload first = new Payload().u64(0).raw(UserCodec.encode(OPEN));
-    assertEquals("OK", client.ask(ClientCommand.SET_USERS, first));
-    old.run(2 * GRACE_MILLIS);
-    MiniClient.ordered(old, old.follower(1), 2).write("k", "v");
   }
 }

@@ -22,7 +22,6 @@ import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
@@ -73,9 +72,7 @@ final class UsersTest {
   }
 
   @Test
-  void usersNeedTheLevelAndAnAdmin() {
-    assertBegins("UNSUPPORTED: users need level 2", replace(0, withAdmin(UserTable.OPEN)));
-    cluster.raiseLevel(ClusterLevel.TWO);
+  void usersNeedAnAdmin() {
     assertBegins("REFUSED: no user would be left", replace(0, closed(UserTable.OPEN)));
     assertEquals("CAS_FAILED", replace(7, withAdmin(UserTable.OPEN)));
     assertEquals("OK", replace(0, closed(withAdmin(UserTable.OPEN))));
@@ -88,7 +85,6 @@ final class UsersTest {
 
   @Test
   void theTokenOfAWatchIsNoPartOfItsKey() {
-    cluster.raiseLevel(ClusterLevel.TWO);
     UserTable table =
         withAdmin(UserTable.OPEN)
             .with(new RoleRow("r", List.of(new Grant(Permission.READ, 0, "ab"))));
@@ -100,7 +96,6 @@ final class UsersTest {
 
   @Test
   void aRestartedNodeServesNoStrangerWhileItReplaysItsLog() {
-    cluster.raiseLevel(ClusterLevel.TWO);
     MiniClient writer = asServer();
     for (int i = 0; i < 300; i++) {
       writer.write("k" + i, "v".repeat(8000));
@@ -126,7 +121,6 @@ final class UsersTest {
   @Test
   void aRestartedNodeCatchesUpWithTheUsersUnlessItIsAlone() {
     MiniCluster three = MiniCluster.elected(3, 1, Configs.SMALL);
-    three.raiseLevel(ClusterLevel.TWO);
     MiniServer follower = three.follower(0);
     MiniServer leader = three.elect(0);
     MiniClient admin = new MiniClient(three, leader, 1);
@@ -154,7 +148,6 @@ final class UsersTest {
   @Test
   void onlyAStoredTableWithoutLoginsCountsAsOpen() {
     MiniCluster one = MiniCluster.elected(1, 1, Configs.SMALL);
-    one.raiseLevel(ClusterLevel.FOUR);
     MiniServer server = one.elect(0);
     assertFalse(server.kernel.users().isAccessOpen(), "a lost table looks like none");
     for (UserTable table : List.of(UserTable.OPEN, withAdmin(UserTable.OPEN))) {
@@ -171,7 +164,6 @@ final class UsersTest {
   @Test
   void aRestartedNodeWithoutUsersReportsThatOnlyAfterItHasCaughtUp() {
     MiniCluster three = MiniCluster.elected(3, 1, Configs.SMALL);
-    three.raiseLevel(ClusterLevel.TWO);
     MiniServer follower = three.follower(0);
     three.run(500);
     three.isolate(follower);
@@ -189,7 +181,6 @@ final class UsersTest {
 
   @Test
   void aUserWithAPrefixOfAHistoryReachesNoOtherKeyOrLease() {
-    cluster.raiseLevel(ClusterLevel.TWO);
     MiniHistory history = new MiniHistory(cluster, 0);
     history.ok(MiniHistory.clause(RevisionClause.GRANT, 7, 60_000));
     UserTable table =

@@ -108,7 +108,7 @@ final class WarmPathAllocationTest {
   @Test
   void aLeaderWritesAndReadsHistory() {
     QuietNode leader = cluster.node(true);
-    cluster.steps(3000); // the level rises
+    cluster.steps(3000); // the first map is written
     int first = useNewKeyspace(leader);
     bytes(leader, puts, puts); // history only grows, and this host allocates each new chunk
     cluster.request(leader, history(first, MiniHistory.clause(RevisionClause.DROP, 0, 0)));
@@ -137,7 +137,7 @@ final class WarmPathAllocationTest {
 
   @Test
   void healthyLinksAreMonitored() {
-    cluster.steps(3000); // the level rises
+    cluster.steps(3000); // the first map is written
     assertNone(Allocations.bytesOfSecondRun(() -> cluster.steps(10_000)));
   }
 

@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Test;
 class ReadLeaseTest {
 
   private static ReadLease heldSinceZero() {
-    NodeClock clock = new NodeClock();
-    clock.beginRealTime();
-    ReadLease lease = new ReadLease(ReadLeaseMode.USED, clock);
+    ReadLease lease = new ReadLease(ReadLeaseMode.USED);
     lease.began(0, 5);
     lease.confirmed(5);
     assertTrue(lease.holds(0));
@@ -49,10 +47,5 @@ class ReadLeaseTest {
     assertFalse(lease.isUsed());
     lease.stepDown();
     assertTrue(lease.isUsed());
-  }
-
-  @Test
-  void itIsNotUsedWhileAFollowerMayRunAnOlderProgram() {
-    assertFalse(new ReadLease(ReadLeaseMode.USED, new NodeClock()).isUsed());
   }
 }

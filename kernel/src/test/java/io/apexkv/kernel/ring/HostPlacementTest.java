@@ -1,7 +1,6 @@
 package io.apexkv.kernel.ring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Member;
@@ -9,11 +8,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.map.MapCodec;
-import io.apexkv.kernel.map.Zones;
-import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,13 +21,11 @@ class HostPlacementTest {
   void foundOnThreeHosts() {
     model.map =
         ClusterMap.ofFounders(
-                List.of(new Member(1, "a:1"), new Member(2, "b:1"), new Member(3, "c:1")), 12)
-            .withLevel(2);
+            List.of(new Member(1, "a:1"), new Member(2, "b:1"), new Member(3, "c:1")), 12);
   }
 
   @Test
   void noGroupHasTwoVotersOnTheLargestHost() {
-    upgrade();
     join("a:2", "a:3");
     for (int group = 0; group <= 12; group++) {
       assertEquals(3, model.voters(group).size());
@@ -44,7 +37,6 @@ class HostPlacementTest {
 
   @Test
   void quorumKeyspacesHaveACopyOnEachHost() {
-    upgrade();
     join("a:2");
     Keyspace unplaced = Keyspace.unplaced(1, new KeyspaceSettings("k", 3, 2, 2, false, 1000));
     Keyspace placed = new CopyMoves().next(model.map, unplaced, model, _ -> null);
@@ -54,37 +46,11 @@ class HostPlacementTest {
   }
 
   @Test
-  void anUpgradeMovesNoReplicaUntilZonesAreNamed() {
-    join("a:2");
-    assertUpgradeMovesNothing();
-    model.copies(3); // an older client's policy has no flags
-    assertEquals(0, model.rest());
+  void namedZonesCountInsteadOfHosts() {
+    join("d:1");
+    assertTrue(model.replicas(1) + model.replicas(4) > 12);
     setZone(1, 4);
     assertEquals(12, model.replicas(1) + model.replicas(4));
-  }
-
-  @Test
-  void anUpgradeMovesNoVote() {
-    join("d:1", "e:1");
-    setZone(1, 4, 5);
-    assertUpgradeMovesNothing();
-  }
-
-  @Test
-  void anUpgradedClusterWithoutSharedHostsGetsTheNewRules() {
-    join("d:1");
-    assertUpgradeMovesNothing();
-    assertFalse(Zones.hasLegacyPlacement(model.map));
-  }
-
-  private void assertUpgradeMovesNothing() {
-    upgrade();
-    assertFalse(model.plan());
-  }
-
-  private void upgrade() {
-    ByteBuffer stored = MapCodec.encode(Zones.upgraded(model.map, 3));
-    model.map = Objects.requireNonNull(MapCodec.decodeMap(stored, 0, stored.capacity()));
   }
 
   private void join(String... addresses) {

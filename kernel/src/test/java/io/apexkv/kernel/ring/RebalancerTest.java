@@ -10,7 +10,6 @@ import io.apexkv.kernel.map.Assignment.Reason;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -88,8 +87,6 @@ class RebalancerTest {
     single.join();
     single.rest();
     MapChange twoVoters = new MapChange.SetPolicy(new ClusterMap.Policy(3, 1000, 2));
-    assertFalse(single.ask(twoVoters), "below level 3");
-    single.map = single.map.withLevel(ClusterLevel.THREE);
     assertTrue(single.ask(twoVoters));
     single.seems(2, Liveness.FULL);
     single.rest();
@@ -107,9 +104,6 @@ class RebalancerTest {
   @Test
   void onlyListedServersVote() {
     MapModel three = new MapModel(3, 1);
-    three.map = three.map.withLevel(ClusterLevel.THREE);
-    assertFalse(three.ask(fiveCopiesWithVoters(1, 2, 3)), "below level 4");
-    three.map = three.map.withLevel(ClusterLevel.FOUR);
     assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 3)));
     three.join();
     three.join();
@@ -134,7 +128,6 @@ class RebalancerTest {
   @Test
   void aLearnerGetsNoVoteWhileAListedServerStartsOrAVoterLeaves() {
     MapModel three = new MapModel(3, 1);
-    three.map = three.map.withLevel(ClusterLevel.FOUR);
     assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 3, 5)));
     three.join();
     three.seems(three.join(), Liveness.SILENT);
@@ -158,7 +151,6 @@ class RebalancerTest {
   @Test
   void aSilentLearnerDoesNotDelayAPromotion() {
     MapModel one = new MapModel(1, 1);
-    one.map = one.map.withLevel(ClusterLevel.FOUR);
     assertTrue(one.ask(fiveCopiesWithVoters(1)));
     one.join();
     one.join();
@@ -173,7 +165,6 @@ class RebalancerTest {
   @Test
   void aRemovedServerLosesItsReplicaBeforeADeadLearner() {
     MapModel three = new MapModel(3, 1);
-    three.map = three.map.withLevel(ClusterLevel.FOUR);
     assertTrue(three.ask(fiveCopiesWithVoters(1, 2, 3)));
     three.join();
     three.rest();
@@ -190,7 +181,6 @@ class RebalancerTest {
   @Test
   void aListWithTooFewOfAGroupsServersIsIgnored() {
     MapModel three = new MapModel(3, 1);
-    three.map = three.map.withLevel(ClusterLevel.FOUR);
     assertTrue(
         three.ask(new MapChange.SetPolicy(new ClusterMap.Policy(5, 1000, 3, 0, List.of(1, 8, 9)))));
     three.join();

@@ -21,6 +21,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.wal.ModelDisk;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.store.wal.WalListener;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -96,12 +97,12 @@ final class TransferNode implements TransferOwner {
 
   @Override
   public int level() {
-    return 0;
+    return ClusterLevel.OLDEST;
   }
 
   @Override
   public boolean riseTo(int level) {
-    return level == 0;
+    return level <= level();
   }
 
   private Sectors sectors() {

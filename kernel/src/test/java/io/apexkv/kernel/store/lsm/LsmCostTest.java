@@ -14,7 +14,6 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,14 +124,8 @@ final class LsmCostTest {
   }
 
   @Test
-  void indirectIndexesNeedLevel3AndMixWithOlderTables() {
-    lsm.setLevel(ClusterLevel.TWO);
-    putLongKeys(0, 2000, 1000, false);
-    restart();
-    assertTrue(
-        !lsm.tables().isEmpty() && lsm.tables().stream().noneMatch(SsTable::hasIndirectIndex));
-    lsm.setLevel(ClusterLevel.THREE);
-    putLongKeys(2000, 4000, 1000, false);
+  void keysBehindIndirectIndexesExpireInOrder() {
+    putLongKeys(0, 4000, 1000, false);
     restart();
     assertTrue(lsm.tables().stream().anyMatch(SsTable::hasIndirectIndex));
     ExpiryCursor due = new ExpiryCursor(lsm.engine());

@@ -30,7 +30,6 @@ import io.apexkv.kernel.store.lsm.sstable.SsTable;
 import io.apexkv.kernel.store.lsm.version.ApplyPosition;
 import io.apexkv.kernel.store.snapshot.SnapshotScheduler;
 import io.apexkv.kernel.store.wal.ModelDisk;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -133,7 +132,6 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
   private @Nullable Snapshot saving;
   private boolean wantsSnapshot;
   private boolean isInEntry;
-  private int level = ClusterLevel.THREE;
   private long steps;
   private long appliedIndex;
   private int repairedPages;
@@ -211,10 +209,6 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
     return engine;
   }
 
-  public void setLevel(int newLevel) {
-    level = newLevel;
-  }
-
   public Knobs knobs() {
     return knobs;
   }
@@ -276,7 +270,7 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
       throw new Crash();
     }
     time.set(steps * 1_000_000, 0);
-    store.poll(time.clock().nowNanos(), level);
+    store.poll(time.clock().nowNanos());
     model.step();
     store.activeRepairs().forEach(this::answerRequests);
     advanceSnapshot();

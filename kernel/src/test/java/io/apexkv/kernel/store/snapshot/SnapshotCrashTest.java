@@ -165,7 +165,7 @@ final class SnapshotCrashTest {
         runs.mark("an older file was written over");
       }
       begun[group] = index;
-      writer.begin(files.next(group), ++sequence, 3);
+      writer.beginSnapshot(files.next(group), ++sequence);
       int at = 0;
       int left = steps;
       while (at < payload.length || writer.canWrite()) {

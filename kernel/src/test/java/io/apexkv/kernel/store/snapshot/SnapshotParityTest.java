@@ -36,7 +36,7 @@ class SnapshotParityTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3968, 3969, 130_000, 300_001})
   void anyOneBlockMayBeUnreadable(int bytes) {
-    write(bytes, 3);
+    write(bytes);
     for (int at = BLOCK; at < SnapshotWriter.fileBytes(bytes); at += BLOCK) {
       disk.unreadableOffset = at;
       assertArrayEquals(payload, read());
@@ -46,13 +46,13 @@ class SnapshotParityTest {
 
   @Test
   void aLargeSnapshotSurvivesSixtyFourAdjacentBlocks() {
-    Arrays.fill(write(4_100_000, 3), 100 * BLOCK, 164 * BLOCK, (byte) 0);
+    Arrays.fill(write(4_100_000), 100 * BLOCK, 164 * BLOCK, (byte) 0);
     assertArrayEquals(payload, read());
   }
 
   @Test
   void blocksOfOneStripeMayLoseDifferentSectors() {
-    byte[] file = write(20_000, 3);
+    byte[] file = write(20_000);
     file[BLOCK] ^= 1;
     file[2 * BLOCK + 512] ^= 1;
     assertArrayEquals(payload, read());
@@ -63,24 +63,13 @@ class SnapshotParityTest {
     assertTrue(reader.isDamaged());
   }
 
-  @Test
-  void levelTwoHasNoParity() {
-    byte[] file = write(20_000, 2);
-    file[BLOCK] ^= 1;
-    assertEquals(0, read().length);
-
-    disk.files.put(FILE, Arrays.copyOf(file, (int) SnapshotWriter.fileBytes(20_000)));
-    assertEquals(0, read().length);
-    assertEquals("snapshot file 100: offset 4096 does not hold what was written", reader.damage());
-  }
-
-  private byte[] write(int bytes, int level) {
+  private byte[] write(int bytes) {
     payload = new byte[bytes];
     new Random(bytes).nextBytes(payload);
     queue.create(FILE, SnapshotFiles.newFileBytes(bytes), (_, _, _) -> {});
     disk.settle(queue);
     SnapshotWriter writer = new SnapshotWriter(queue, sectors, chunks, (_, why) -> fail(why));
-    writer.begin(FILE, 1, level);
+    writer.beginSnapshot(FILE, 1);
     for (int at = 0; at < bytes; ) {
       int piece = Math.min(bytes - at, writer.roomBytes());
       writer.add(ByteBuffer.wrap(payload), at, piece);

@@ -31,12 +31,6 @@ class SuperblockPairTest {
   private WalNode node = WalNode.boot(disk, config);
   private long promised;
 
-  private void riseAndPromise() {
-    node.wal.notes().riseTo(2);
-    node.settle();
-    promise();
-  }
-
   private void promise() {
     node.wal.notes().mapCommitted(++promised, 1);
     node.settle();
@@ -66,29 +60,15 @@ class SuperblockPairTest {
   }
 
   @Test
-  void theSecondFileComesWithLevelTwoAndIsNoRepair() {
+  void theSecondFileComesWithTheFirstBootAndIsNoRepair() {
+    assertFalse(WalNode.formatted(config).files.containsKey(SECOND_FILE));
     promise();
-    assertFalse(disk.files.containsKey(SECOND_FILE));
-    riseAndPromise();
     assertWhole(0);
   }
 
   @Test
-  void levelThreeLeavesNoCopyThatAnOlderProgramReads() {
-    riseAndPromise();
-    assertFalse(node.wal.notes().riseTo(3));
-    node.settle();
-    assertEquals(3, node.wal.notes().durableLevel());
-    for (FileId file : Superblock.FILES) {
-      SuperblockSlot older = SuperblockFiles.read(disk.image()).of(file).slotOf(newest() + 1);
-      assertEquals(Superblock.VERSION_AT_LEVEL_3, Objects.requireNonNull(older.copy()).version());
-    }
-    assertEquals(3, WalNode.boot(disk, config).wal.notes().durableLevel());
-  }
-
-  @Test
   void aNewestCopyThatIsErasedInBothFilesIsNotTakenForUnwritten() {
-    riseAndPromise();
+    promise();
     int at = (int) Superblock.slotOffset(newest());
     Arrays.fill(disk.bytes(Superblock.FILE), at, at + 4096, (byte) 0);
     assertNull(SuperblockFiles.read(disk.image()).problem());
@@ -98,7 +78,7 @@ class SuperblockPairTest {
 
   @Test
   void aCheckMendsOlderCopiesThatAreErased() {
-    riseAndPromise();
+    promise();
     int at = (int) Superblock.slotOffset(newest() + 1);
     Superblock.FILES.forEach(file -> Arrays.fill(disk.bytes(file), at, at + 512, (byte) 0));
     node.wal.notes().check(() -> {});
@@ -111,7 +91,7 @@ class SuperblockPairTest {
 
   @Test
   void bothWritesAreUnderWayAtOnceAndBothCount() {
-    riseAndPromise();
+    promise();
     node.wal.notes().mapCommitted(++promised, 1);
     node.queue.emit(disk);
     assertEquals(Superblock.FILES, disk.pending.stream().map(ModelDisk.Pending::file).toList());
@@ -123,7 +103,7 @@ class SuperblockPairTest {
 
   @Test
   void aBootWritesADamagedMissingOrShortFileAnew() {
-    riseAndPromise();
+    promise();
     for (FileId file : Superblock.FILES) {
       flip(file, newest());
       assertHealsAtABoot(1);
@@ -138,7 +118,7 @@ class SuperblockPairTest {
 
   @Test
   void twoDamagedFilesDoIfOneShowsThatNoNewerCopyWasWritten() {
-    riseAndPromise();
+    promise();
     long sequence = newest();
     flip(FILE, sequence + 1);
     flip(SECOND_FILE, sequence);
@@ -147,7 +127,7 @@ class SuperblockPairTest {
 
   @Test
   void theSameSlotDamagedInBothHalts() {
-    riseAndPromise();
+    promise();
     long sequence = newest();
     Superblock.FILES.forEach(file -> flip(file, sequence));
     assertEquals(HaltReason.DAMAGE, WalNode.boot(disk, config).haltReason);
@@ -155,7 +135,7 @@ class SuperblockPairTest {
 
   @Test
   void aSecondFileWithoutAnIntactCopyProvesNothing() {
-    riseAndPromise();
+    promise();
     long sequence = newest();
     byte[] begun = new byte[Superblock.FILE_BYTES];
     int slot = (int) Superblock.slotOffset(sequence);
@@ -167,7 +147,7 @@ class SuperblockPairTest {
 
   @Test
   void theFileOfAnotherNodeIsNeitherBelievedNorOverwritten() {
-    riseAndPromise();
+    promise();
     byte[] foreign = new byte[Superblock.FILE_BYTES];
     Superblock.formatted(new ClusterId(7, 7), 1, 1)
         .encode(ByteBuffer.wrap(foreign), Superblock.SLOT_BYTES);
@@ -178,7 +158,7 @@ class SuperblockPairTest {
 
   @Test
   void onAFullDiskOneFileDoesUntilThereIsRoom() {
-    riseAndPromise();
+    promise();
     disk.files.remove(FILE);
     disk.full = true;
     node = WalNode.boot(disk, config);
@@ -192,7 +172,7 @@ class SuperblockPairTest {
 
   @Test
   void aRunningNodeMendsBothFilesFromMemory() {
-    riseAndPromise();
+    promise();
     Arrays.fill(disk.bytes(FILE), (byte) 0);
     disk.files.remove(SECOND_FILE);
     node.wal.notes().check(() -> {});
@@ -209,7 +189,7 @@ class SuperblockPairTest {
   @Tag("full")
   void crashesAndOneBadFileLoseNoPromise() {
     Random random = new Random(1);
-    riseAndPromise();
+    promise();
     for (int round = 0; round < 150; round++) {
       FileId bad = Superblock.FILES.get(random.nextInt(2));
       for (int crash = 0; crash < 4; crash++) {

@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What a boot does with a damaged log at level 2. */
+/** What a boot does with a damaged log. */
 class LogTruncationTest {
 
   private static final int SEGMENT_BYTES = WalNode.SEGMENT_BYTES;
@@ -29,7 +29,6 @@ class LogTruncationTest {
   private final int end;
 
   LogTruncationTest() {
-    node.wal.notes().riseTo(2);
     node.hardState(1, 1, 2);
     node.fill(1, 9_000, 100_000);
     node.hardState(1, 7, 3);

@@ -112,7 +112,6 @@ class ParkedFilesTest implements ParkedFiles.Listener {
 
   /** Entry 3 of group 2 was parked as a hole, and then filled. Returns the whole log. */
   private ModelLog.Group parkAHoleAndFillIt() {
-    node.wal.notes().riseTo(2);
     append(2, 1, 2, 3000);
     int holeAt = (int) node.wal.usedBytes();
     append(2, 1, 1, 30_000);

@@ -16,7 +16,6 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFile;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
 import io.apexkv.kernel.store.superblock.SuperblockStore;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ class RingTest {
   }
 
   private int logFiles() {
-    return node.disk.files.size() - 1;
+    return logIds().size();
   }
 
   @Test
@@ -88,11 +87,6 @@ class RingTest {
     }
   }
 
-  private void riseToLevel3() {
-    node.wal.notes().riseTo(ClusterLevel.THREE);
-    node.settle();
-  }
-
   private List<Long> logIds() {
     return node.disk.files.keySet().stream()
         .filter(file -> file.kind() == FileId.Kind.WAL)
@@ -107,8 +101,7 @@ class RingTest {
   }
 
   @Test
-  void level3ReleasesSpareFilesBelowTheUsedOnesAndReusesTheirIds() {
-    riseToLevel3();
+  void spareFilesBelowTheUsedOnesAreReleasedAndTheirIdsReused() {
     write(1, 9 * SEGMENT_BYTES / 2);
     shrinkToTwoFiles();
     assertEquals(List.of(5L, 6L), logIds());
@@ -120,7 +113,6 @@ class RingTest {
 
   @Test
   void aRestartDeletesTheFileThatWasBeingReleased() {
-    riseToLevel3();
     write(1, 9 * SEGMENT_BYTES / 2);
     byte[] third = node.disk.segment(3);
     shrinkToTwoFiles();
@@ -131,7 +123,6 @@ class RingTest {
 
   @Test
   void aHalfCreatedFileIsDeletedAtOnce() {
-    riseToLevel3();
     write(1, 7 * SEGMENT_BYTES / 2);
     node.disk.full = true;
     write(1, SEGMENT_BYTES);
