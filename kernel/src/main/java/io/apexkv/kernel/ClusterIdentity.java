@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Distinguishes a cluster from all others, even those with the same cluster id or restored data.
- * Both numbers are random and positive, or 0 below level 2.
+ * Both numbers are random and positive, or 0 until the first map is written.
  *
  * @param lineage the first incarnation. It never changes
  * @param incarnation the number that clients check. Disaster recovery (refounding) changes it,

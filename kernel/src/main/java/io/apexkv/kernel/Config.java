@@ -18,7 +18,7 @@ import java.util.List;
  * @param durability when this node counts an entry as stored
  * @param diskMode how the host makes writes durable, in words for a person; shown by DESCRIBE
  * @param joined whether this server came after the cluster was founded
- * @param compatibility what it does for the programs of earlier releases
+ * @param compatibility the level at which it holds the cluster
  * @param spilling when keys leave its memory
  * @param knobs its internal batch sizes and budgets
  */
@@ -52,7 +52,7 @@ public record Config(
   /** Most founders of a cluster. */
   public static final int MAX_FOUNDERS = 9;
 
-  /** The config of a founder that does nothing for earlier releases. */
+  /** The config of a founder that holds no level. */
   public Config(
       ClusterId cluster,
       int node,
@@ -253,7 +253,7 @@ public record Config(
     return Placement.dealt(groups);
   }
 
-  /** The same with other help for the programs of earlier releases. */
+  /** The same with another held level. */
   public Config with(Compatibility other) {
     return with(memory, other, spilling, knobs);
   }

@@ -22,7 +22,7 @@ public record DiskUsage(
     long reserveBytes,
     long freeBytes) {
 
-  /** The node runs an older release, is starting, or does not know its free space. */
+  /** The node is starting, or does not know its free space. */
   public static final DiskUsage UNKNOWN = new DiskUsage(0, 0, 0, 0, 0, 0);
 
   static final int BYTES = 6 * Long.BYTES;

@@ -24,7 +24,7 @@ public record LsmStats(
     long blockReads,
     long overflowBytes,
     long writableBytes) {
-  /** The node runs an older release, or does not know its free space. */
+  /** The node does not know its free space. */
   public static final long UNKNOWN = -1;
 
   public static final LsmStats NONE = new LsmStats(0, 0, 0, 0, 0, 0, 0, 0, 0, UNKNOWN);

@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record TxnReport(long committed, long conflicts, List<Blocked> blocked) {
 
-  /** The report of an older release, or of a node without such transactions. */
+  /** The report of a node without such transactions. */
   public static final TxnReport NONE = new TxnReport(0, 0, List.of());
 
   private static final int FIXED_BYTES = 2 * Long.BYTES + Integer.BYTES;

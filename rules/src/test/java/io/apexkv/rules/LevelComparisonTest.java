@@ -16,35 +16,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Production code asks a {@code FeatureGate} instead of comparing a level with a fixed number. Two
- * variable levels may be compared, such as the cluster's and the program's. The compiler inlines
- * constants, so this rule reads the sources, and recognizes a level by its name.
+ * variable levels may be compared, such as the cluster's and the program's, and any level with
+ * {@code ClusterLevel.OLDEST}. The compiler inlines constants, so this rule reads the sources, and
+ * recognizes a level by its name.
  */
 @Tag("check")
 class LevelComparisonTest {
 
-  private static final Set<String> CODECS = Set.of("LogEntry", "SnapshotOffer", "Superblock");
+  private static final Set<String> CODECS = Set.of("SnapshotOffer", "Superblock");
 
   /** They choose or report a fixed level, so they may name one. */
-  private static final Set<String> MAY_NAME_A_LEVEL =
-      Set.of(
-          "Compatibility",
-          "DrillPlans",
-          "Magnitudes",
-          "Planner",
-          "ServerFacts",
-          "SimulatedCluster");
+  private static final Set<String> MAY_NAME_A_LEVEL = Set.of("Compatibility", "ServerFacts");
 
   /** Their levels are those of a tree. */
   private static final Set<String> TREES = Set.of("KeyPages", "LostKeys", "OrderedKeys");
 
-  /** Range checks, and a default that is not printed. */
-  private static final Set<String> NO_GATES =
-      Set.of("Compatibility: Level < 0", "Levels: level < 0", "Plan: level() > 0");
+  /** A range check. */
+  private static final Set<String> NO_GATES = Set.of("Levels: level < 0");
 
   private static final String OPERATOR = "\\s+(?:[<>]=?|[=!]=)\\s+";
   private static final String LEVEL = "(?:[lL]evel(?:\\(\\))?|PROGRAM_LEVEL)";
-  private static final String CONSTANT = "ClusterLevel\\.[A-Z]+|\\.AT_LEVEL_\\d";
-  private static final String FIXED = "(?:" + CONSTANT + "|FeatureGate\\.\\w+\\.level\\(\\))";
+  private static final String CONSTANT = "ClusterLevel\\.(?!OLDEST)[A-Z]+|\\.AT_LEVEL_\\d";
+  private static final String FIXED = "(?:" + CONSTANT + ")";
 
   private static final Pattern COMPARISON =
       Pattern.compile(
@@ -65,7 +58,7 @@ class LevelComparisonTest {
       String name = file.getFileName().toString().replace(".java", "");
       found.addAll(violations(name, Files.readString(file)));
     }
-    assertEquals(List.of(), found, "name the feature, as in map.allows(FeatureGate.USERS)");
+    assertEquals(List.of(), found, "name the feature, and ask map.allows(gate)");
   }
 
   @ParameterizedTest
@@ -75,8 +68,7 @@ class LevelComparisonTest {
     "Kernel, heldLevel == 0",
     "Kernel, isBelow(ClusterLevel.TWO)",
     "Kernel, found.has(Superblock.AT_LEVEL_2)",
-    "Kernel, lowest < FeatureGate.USERS.level()",
-    "Planner, lowest < ClusterLevel.THREE"
+    "Compatibility, lowest < ClusterLevel.THREE"
   })
   void reportsAComparison(String name, String source) {
     assertEquals(1, violations(name, source).size());

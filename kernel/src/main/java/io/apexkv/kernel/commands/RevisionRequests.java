@@ -160,7 +160,7 @@ public final class RevisionRequests implements CommandHandler {
     }
     long session = LogEntry.session(head, 0);
     int maxMarks = parsed.clause().body().length() / RevisionClause.FIXED_BYTES;
-    int resultsBytes = Math.min(maxMarks, RevisionRequest.MAX_LEVEL_3_STEPS) * Integer.BYTES;
+    int resultsBytes = Math.min(maxMarks, RevisionRequest.MAX_TALLIED_STEPS) * Integer.BYTES;
     return session == 0
         ? null
         : group

@@ -287,7 +287,7 @@ public record ClusterMap(
 
   /** Whether the cluster's level has a feature. */
   public boolean allows(FeatureGate gate) {
-    return gate.isOpenAt(Math.max(level, ClusterLevel.OLDEST));
+    return gate.isOpenAt(level);
   }
 
   public ClusterMap withLevel(int newLevel) {

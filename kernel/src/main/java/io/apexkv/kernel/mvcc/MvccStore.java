@@ -25,7 +25,7 @@ public final class MvccStore {
 
   /** The maximum size of a write's results. */
   public static final int MAX_RESULTS_BYTES =
-      RevisionAnswer.MARKS_AT + RevisionRequest.MAX_LEVEL_3_STEPS * Integer.BYTES;
+      RevisionAnswer.MARKS_AT + RevisionRequest.MAX_TALLIED_STEPS * Integer.BYTES;
 
   /** About what the head and the change of a version take, besides two copies of its key. */
   public static final int VERSION_BYTES = 256;

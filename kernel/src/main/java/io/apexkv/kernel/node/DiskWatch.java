@@ -28,9 +28,8 @@ import java.util.function.Supplier;
  * the last eighth   votes and the first entries of terms, so that reads continue
  * </pre>
  *
- * <p>Below level 2, the log can forget nothing while a replica waits for a snapshot. When it has
- * used up its budget, it takes only what a new leader needs to serve reads, overdue entries, and
- * changes of the cluster.
+ * <p>When the log has used up its budget, it takes only what a new leader needs to serve reads,
+ * overdue entries, and changes of the cluster.
  */
 final class DiskWatch implements DiskRoom {
 

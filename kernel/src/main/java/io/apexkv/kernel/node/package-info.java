@@ -9,8 +9,8 @@
  *   <li><b>Raft's storage.</b> {@code LogRecovery} replays the log at startup. {@code LogAccess}
  *       and {@code SnapshotExchange} connect the groups to the disk.
  *   <li><b>The disk.</b> {@code DiskWatch} detects a full or stalled disk. {@code LogParking} keeps
- *       a group from blocking log truncation, and below level 2 {@code Relocation} does. {@code
- *       ClockOffsetSaver} persists the clock readings that measure downtime.
+ *       a group from blocking log truncation. {@code ClockOffsetSaver} persists the clock readings
+ *       that measure downtime.
  * </ul>
  */
 package io.apexkv.kernel.node;

@@ -12,7 +12,7 @@ public final class RoomLevel {
   /** Clients may add no more values, but delete some. */
   public static final int SHORT = 1;
 
-  /** The disk takes no entry of a client. Older programs also say it of memory that is used up. */
+  /** The disk takes no entry of a client. */
   public static final int NONE = 2;
 
   private RoomLevel() {}

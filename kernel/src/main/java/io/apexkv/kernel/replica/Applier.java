@@ -176,9 +176,6 @@ final class Applier implements WriteBackpressure {
 
   /** Points {@link #entry} at the next one, if it may be applied and is in memory. */
   private boolean findEntry(@Nullable Reads reads) {
-    if (machine.engine().isFrozen()) {
-      return false;
-    }
     ByteBuffer begun = machine.begun();
     if (begun != null) {
       entry.set(begun, 0);

@@ -24,9 +24,7 @@ import java.util.List;
  */
 public final class SessionTable {
 
-  /**
-   * In the place of the most sessions: a new one must replace an idle one of its owner. Level 2.
-   */
+  /** In the place of the most sessions: a new one must replace an idle one of its owner. */
   public static final int REPLACES_OWN = -1;
 
   /** The command was not applied before: apply it, then {@link #remember} its answer. */

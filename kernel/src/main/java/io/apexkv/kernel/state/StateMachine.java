@@ -582,7 +582,7 @@ public final class StateMachine implements EntryMachine {
     return !isTransaction && EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE;
   }
 
-  /** A leader that has not learned of level 3 appends no steps, so its NOOP completes the reset. */
+  /** A leader below level 3 has appended no steps, so its NOOP completes the reset. */
   private boolean continuesTtlReset(ByteBuffer buffer, int entry) {
     return DueKeys.hasHorizon(buffer, entry)
         ? DueKeys.isResetStep(buffer, entry)

@@ -25,9 +25,9 @@ import java.nio.ByteBuffer;
  * from its present state, with some slack, and writes them into the entry. A transaction that would
  * exceed a bound changes nothing on any replica, and is sent again.
  *
- * <p>Older programs count the bytes of an entry as the memory that it will take. So the entry is
- * padded to that size. Then no client fills memory faster than it fills the log. A RENEW is padded
- * for each of its keys, so that a log of renewals takes no longer to read again than any other.
+ * <p>The entry is padded to the memory that it will take. Then no client fills memory faster than
+ * it fills the log. A RENEW is padded for each of its keys, so that a log of renewals takes no
+ * longer to read again than any other.
  *
  * <pre>
  *   the head of a COMMAND · clauses · attachment · zeros

@@ -40,11 +40,6 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
-  public boolean isFrozen() {
-    return engine.isFrozen();
-  }
-
-  @Override
   public long hash(ByteBuffer key, int keyOffset, int keyLength) {
     return engine.hash(key, keyOffset, keyLength);
   }

@@ -8,11 +8,6 @@ import java.nio.ByteBuffer;
  */
 public interface Snapshottable {
 
-  /** Whether entries must wait, because a backup is capturing the contents. */
-  default boolean isFrozen() {
-    return false;
-  }
-
   /**
    * Gives a key's item to the sweep now, if the sweep has not had it yet. So an entry that changes
    * many items can give them one by one, before it changes any.

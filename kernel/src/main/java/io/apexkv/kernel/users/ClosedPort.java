@@ -2,7 +2,6 @@ package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,14 +36,7 @@ public record ClosedPort(int keyspace) {
     return mark(mark(table, keyspace, CLOSED), 0, PENDING);
   }
 
-  /** Follows a keyspace if the cluster's level allows it, and otherwise records that as pending. */
-  public static UserTable follow(UserTable table, int keyspace, int level) {
-    return FeatureGate.CLOSED_PEER_PORT.isOpenAt(level)
-        ? follow(table, keyspace)
-        : mark(table, keyspace, PENDING);
-  }
-
-  /** Whether the ports must close for a keyspace once the level allows it. */
+  /** Whether a table from below level 4 says that the ports must close for a keyspace. */
   public static boolean isPending(UserTable table, int keyspace) {
     return table.roleNamed(EtcdNames.marker(keyspace, PENDING)) != null;
   }

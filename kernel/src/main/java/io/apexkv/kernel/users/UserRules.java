@@ -2,7 +2,6 @@ package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Principal;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,48 +38,6 @@ public final class UserRules {
     }
     String problem = problemOfRoles(next);
     return problem.isEmpty() ? problemOfUsers(next) : problem;
-  }
-
-  /** Why a cluster at this level must not store a table; empty if it may. */
-  public static String problemOfLevel(UserTable table, int level) {
-    String feature = FeatureGate.ETCD_USERS.isOpenAt(level) ? "" : newEtcdFeature(table);
-    return feature.isEmpty()
-        ? ""
-        : feature
-            + " needs level "
-            + FeatureGate.ETCD_USERS.level()
-            + ", but the cluster is at level "
-            + level
-            + "; upgrade all servers, without --hold-level";
-  }
-
-  private static String newEtcdFeature(UserTable table) {
-    String freeName =
-        "a name with over "
-            + MAX_NAME_CHARACTERS
-            + " characters, or with others than A-Z a-z 0-9 _ . @ -,";
-    TreeMap<String, RoleRow> roles = new TreeMap<>();
-    for (RoleRow role : table.roles()) {
-      roles.put(role.name(), role);
-      if (!role.ranges().isEmpty()) {
-        return "a permission that is write-only, or not for a prefix,";
-      } else if (!isName(role.name())) {
-        return freeName;
-      }
-    }
-    for (UserRow user : table.users()) {
-      for (Secret secret : user.secrets()) {
-        if (secret.isBcrypt()) {
-          return "a bcrypt hash";
-        }
-      }
-      if (!isName(user.name())) {
-        return freeName;
-      } else if (grantsOf(user, roles) > MAX_GRANTS) {
-        return "a user with over " + MAX_GRANTS + " permissions";
-      }
-    }
-    return "";
   }
 
   private static String problemOfRoles(UserTable table) {

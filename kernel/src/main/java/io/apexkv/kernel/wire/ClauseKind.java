@@ -51,7 +51,7 @@ public enum ClauseKind {
   /** An EXPIRE that depends on the key's time to live: see {@link ExpiryCondition}. */
   EXPIRE_IF(0x20);
 
-  /** The number of a TTL clause that reads the length instead. It needs level 3. */
+  /** The number of a TTL clause that reads the length instead. */
   public static final long LENGTH = 1;
 
   /** The longest time to live: a hundred years. */

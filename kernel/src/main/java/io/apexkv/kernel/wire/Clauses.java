@@ -197,7 +197,7 @@ public final class Clauses {
     return false;
   }
 
-  /** Whether any clause asks for a {@link ClauseKind#LENGTH}, which older releases reject. */
+  /** Whether any clause asks for a {@link ClauseKind#LENGTH}. */
   public boolean readsLength() {
     for (int i = 0; i < count; i++) {
       if (kinds[i] == ClauseKind.TTL && number(i) == ClauseKind.LENGTH) {

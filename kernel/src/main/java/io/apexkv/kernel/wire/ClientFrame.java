@@ -117,11 +117,6 @@ public final class ClientFrame {
     buffer.put(offset + FLAGS, (byte) (flags(buffer, offset) | flag));
   }
 
-  /** Removes a flag. */
-  public static void removeFlag(ByteBuffer buffer, int offset, int flag) {
-    buffer.put(offset + FLAGS, (byte) (flags(buffer, offset) & ~flag));
-  }
-
   /** The error for a request whose flags are unknown or do not fit its command; else null. */
   public static @Nullable String flagsProblem(ByteBuffer buffer, int offset) {
     int flags = flags(buffer, offset);

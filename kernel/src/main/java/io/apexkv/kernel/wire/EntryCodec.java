@@ -52,13 +52,13 @@ public final class EntryCodec {
   /** Each replica hashes a page of its keys. The payload is {@code isDemanded u8}, and a key. */
   public static final int CHECK = 8;
 
-  /** Gives up key ranges that have no intact copy. It needs level 3. */
+  /** Gives up key ranges that have no intact copy. */
   public static final int SALVAGE = 10;
 
   /** A flag: the group could serve nobody until now, so its leases and locks get fresh time. */
   public static final int ENDS_OUTAGE = 1;
 
-  /** In the place of a NOOP's horizon: the entry is a step of a TTL reset. It needs level 3. */
+  /** In the place of a NOOP's horizon: the entry is a step of a TTL reset. */
   public static final long RESET_STEP = -1;
 
   /**
@@ -76,10 +76,10 @@ public final class EntryCodec {
    */
   public static final int NAMES_LEASES = 4;
 
-  /** A flag of a command: it counts only on disk, even with unsafe durability. It needs level 3. */
+  /** A flag of a command: it counts only on disk, even with unsafe durability. */
   public static final int NEEDS_SYNC = 8;
 
-  /** A flag of a JUMP: unfinished imports may have lost keys, and are dropped. It needs level 3. */
+  /** A flag of a JUMP: unfinished imports may have lost keys, and are dropped. */
   public static final int DROPS_IMPORTS = 16;
 
   private EntryCodec() {}
@@ -93,7 +93,7 @@ public final class EntryCodec {
     buffer.putLong(offset + 16, logTimeMillis);
   }
 
-  /** Gives an entry flags. Below level 2 none has any. */
+  /** Gives an entry flags. */
   public static void putFlags(ByteBuffer buffer, int offset, int flags) {
     buffer.put(offset + 5, (byte) flags);
   }

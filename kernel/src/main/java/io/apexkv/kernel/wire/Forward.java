@@ -13,7 +13,7 @@ public final class Forward {
 
   private Forward() {}
 
-  /** Writes the fixed part. A receiver below level 3 accepts only stream 0. */
+  /** Writes the fixed part. */
   public static void put(ByteBuffer buffer, int body, long forward, int stream, long receiverBoot) {
     buffer.putLong(body, forward);
     buffer.putInt(body + 8, stream);

@@ -25,9 +25,6 @@ public record GroupReport(
     LastCampaign campaign,
     Configuration configuration) {
 
-  /** There is no memory for the next entry. Only older programs report it. */
-  public static final int STALLED = 1;
-
   /** The state is being loaded from a snapshot. */
   public static final int LOADING = 2;
 
@@ -56,8 +53,8 @@ public record GroupReport(
   public static final int INCOMPLETE = 256;
 
   /**
-   * With {@link #SALVAGEABLE}: {@link #KEEP_OLDER_VALUES} revives no lock or lease. Version 0.2.0
-   * lacks this.
+   * With {@link #SALVAGEABLE}: {@link #KEEP_OLDER_VALUES} revives no lock or lease. The tools of
+   * 0.3.0 ask for it.
    */
   public static final int ENDS_STALE_LOCKS = 512;
 

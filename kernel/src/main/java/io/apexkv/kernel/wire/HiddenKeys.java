@@ -8,7 +8,7 @@ import java.util.HexFormat;
 /**
  * Builds the internal keys in which a group stores temporary state for the Redis port. They are
  * ordinary keys with a TTL, but hidden from scans and watches. An instance is reusable, for one
- * group. Below level 2, replicas may run a release that shows these keys and removes no mark.
+ * group.
  *
  * <pre>
  *   FF FF "apexkv" FF 00 FF 00 · a hash tag of the group, such as {00a7} · kind u8 · id u64

@@ -127,7 +127,7 @@ public final class PeerFrame {
     return buffer.getLong(offset + VERSION_KIND) & POSITION_MASK;
   }
 
-  /** Adds a {@link #usersIndex} to a header. Below level 4, it must be 0. */
+  /** Adds a {@link #usersIndex} to a header. */
   public static void putUsersIndex(ByteBuffer buffer, int offset, long index) {
     buffer.putLong(offset + GROUP, index << GROUP_BITS | group(buffer, offset));
   }

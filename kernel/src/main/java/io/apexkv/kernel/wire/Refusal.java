@@ -25,7 +25,7 @@ public record Refusal(int code, String sentence) {
   /** The sender has left the cluster: its kernel is told, and halts. */
   public static final int REMOVED = 7;
 
-  /** The sender is a release, and the cluster has risen above its level. */
+  /** The sender runs a version that the receiver does not support. */
   public static final int LEVEL = 8;
 
   /** Most bytes of a sentence. */

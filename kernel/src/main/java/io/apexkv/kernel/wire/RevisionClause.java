@@ -35,7 +35,7 @@ public final class RevisionClause {
   public static final int RENEW = 0x17;
   public static final int REVOKE = 0x18;
 
-  /** Restarts the grace period, if its garbage collection would pass a revision. Needs level 4. */
+  /** Restarts the grace period, if its garbage collection would pass a revision. */
   public static final int HOLD = 0x19;
 
   // Steps of a transaction. An IF is followed by comparisons, steps, ELSE, steps and END.
@@ -79,10 +79,7 @@ public final class RevisionClause {
    */
   public static final int INLINE = 1;
 
-  /**
-   * Option of LEASES: the remaining times are 0, so any replica can answer. Version 0.2.0 ignores
-   * it.
-   */
+  /** Option of LEASES: the remaining times are 0, so any replica can answer. */
   public static final int ONLY_TTLS = 1;
 
   /** Option of CREATE: the keyspace takes only LOAD and GRANT, until OPEN. */
@@ -94,12 +91,12 @@ public final class RevisionClause {
   /** Option of PUT: the key must exist, and keeps its lease. */
   public static final int KEEPS_LEASE = 2;
 
-  /** Option of TRANSACT: it may have {@link #TALLY} steps and more steps, and needs level 3. */
+  /** Option of TRANSACT: it may have {@link #TALLY} steps and more steps. */
   public static final int HAS_TALLIES = 8;
 
   /**
    * Option of TRANSACT, RENEW and REVOKE: {@code end} holds clauses, and the write fails if a lease
-   * that it uses has a key in one of their ranges. It needs level 4.
+   * that it uses has a key in one of their ranges.
    */
   public static final int GUARDS_LEASES = 16;
 

@@ -31,7 +31,7 @@ public final class RevisionRequest {
   public static final int MAX_STEPS = 512;
 
   /** The limit with {@link RevisionClause#HAS_TALLIES}, for etcd's nested transactions. */
-  public static final int MAX_LEVEL_3_STEPS = 8192;
+  public static final int MAX_TALLIED_STEPS = 8192;
 
   /** The maximum nesting depth of IFs. */
   public static final int MAX_DEPTH = 63;
@@ -60,18 +60,6 @@ public final class RevisionRequest {
   /** The value size limit of MVCC keyspaces, given the limit of other keyspaces. */
   public static int maxMvccValueBytes(int maxValueBytes) {
     return maxValueBytes + maxValueBytes / 2;
-  }
-
-  /** Whether the well-formed payload at an offset is unknown below level 3. */
-  public static boolean needsLevel3(ByteBuffer buffer, int offset) {
-    return buffer.get(offset + CLAUSE_AT) == RevisionClause.COMPARE
-        || (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.HAS_TALLIES) != 0;
-  }
-
-  /** Whether the well-formed payload at an offset is unknown below level 4. */
-  public static boolean needsLevel4(ByteBuffer buffer, int offset) {
-    return buffer.get(offset + CLAUSE_AT) == RevisionClause.HOLD
-        || (buffer.get(offset + CLAUSE_AT + 1) & RevisionClause.GUARDS_LEASES) != 0;
   }
 
   /**
@@ -202,7 +190,7 @@ public final class RevisionRequest {
     int depth = 0;
     long elses = 0; // a bit for each open IF that has had its ELSE, the innermost one lowest
     boolean mayCompare = false;
-    int maxSteps = clause.has(RevisionClause.HAS_TALLIES) ? MAX_LEVEL_3_STEPS : MAX_STEPS;
+    int maxSteps = clause.has(RevisionClause.HAS_TALLIES) ? MAX_TALLIED_STEPS : MAX_STEPS;
     for (int count = 1; step.setIn(clause.body(), done); count++) {
       int kind = step.kind();
       String problem = problemOfStep(clause.has(RevisionClause.HAS_TALLIES));
@@ -231,7 +219,7 @@ public final class RevisionRequest {
       }
       if (count > maxSteps || depth > MAX_DEPTH) {
         return ErrorCause.TOO_MANY_STEPS.message(
-            maxSteps == MAX_STEPS ? "" : " (" + maxSteps + " at level 3)");
+            maxSteps == MAX_STEPS ? "" : " (" + maxSteps + " with tallies)");
       }
       mayCompare = kind == RevisionClause.IF || kind == RevisionClause.TALLY || step.compares();
       done += step.bytes();

@@ -6,9 +6,8 @@ import java.nio.ByteBuffer;
 /**
  * The body of SNAPSHOT: what a leader's newest snapshot of the group is stamped with, and its
  * header as it stands in the file ({@code docs/reference/disk-format.md}). The leader's commit
- * index follows, and then the snapshot's {@link Configuration}, unless that is the group's first.
- * From a leader at level 2, the configuration is always there, and then the snapshot's offset of
- * versions. From level 3 on, the leader's level ends the body.
+ * index follows, and then the snapshot's {@link Configuration}, its offset of versions, and the
+ * leader's level. A node of 0.3.0 sends only as many of these three as its directory's level has.
  */
 public final class SnapshotOffer {
 
@@ -29,10 +28,10 @@ public final class SnapshotOffer {
   private static final int INDEX_AT = HEADER_AT + 16;
   private static final int TERM_AT = HEADER_AT + 24;
 
-  /** The third field of SAVE_SNAPSHOT: the client reads SSTables. */
+  /** The third field of SAVE_SNAPSHOT: the client saves each partition on its own. */
   public static final long TAKES_TABLES = 1;
 
-  /** From level 3 on: it also saves all partitions at one point in time. */
+  /** It saves all partitions at one point in time. */
   public static final long POINT_IN_TIME = 3;
 
   private SnapshotOffer() {}
@@ -57,15 +56,9 @@ public final class SnapshotOffer {
   /** Writes everything behind the commit index. */
   public static void putEnd(
       ByteBuffer buffer, int body, Configuration configuration, int level, long versionOffset) {
-    if (configuration.index() > 0 || level >= ClusterLevel.TWO) {
-      configuration.encode(buffer, body + BYTES);
-    }
-    if (level >= ClusterLevel.TWO) {
-      buffer.putLong(body + BYTES + configuration.bytes(), versionOffset);
-    }
-    if (level >= ClusterLevel.THREE) {
-      buffer.putLong(body + bytes(configuration, ClusterLevel.TWO), level);
-    }
+    configuration.encode(buffer, body + BYTES);
+    buffer.putLong(body + BYTES + configuration.bytes(), versionOffset);
+    buffer.putLong(body + bytes(configuration, ClusterLevel.TWO), level);
   }
 
   /** The sender's level in a body of this length, which has this configuration; 0 below 2. */

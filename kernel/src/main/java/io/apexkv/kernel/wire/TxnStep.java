@@ -53,7 +53,7 @@ public final class TxnStep {
   private static final int WAITS = 21;
   private static final int PROPOSAL_BYTES = 22;
 
-  /** A flag of the frame's header, which older releases ignore. */
+  /** A flag of the frame's header. */
   private static final int FLAG_HAS_LOCKS = 1;
 
   private TxnStep() {}

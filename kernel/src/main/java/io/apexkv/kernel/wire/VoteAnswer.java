@@ -3,8 +3,8 @@ package io.apexkv.kernel.wire;
 import java.nio.ByteBuffer;
 
 /**
- * The body of PRE_VOTE_ANSWER and of VOTE_ANSWER: a {@link Ballot}, and the term that was asked.
- * From level 2 on the voter's reading of log time follows.
+ * The body of PRE_VOTE_ANSWER and of VOTE_ANSWER: a {@link Ballot}, and the term that was asked. In
+ * a partition, the voter's reading of log time follows.
  */
 public final class VoteAnswer {
 

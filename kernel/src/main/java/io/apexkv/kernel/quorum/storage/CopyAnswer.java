@@ -12,7 +12,7 @@ public enum CopyAnswer {
   TOO_OLD("found the stamp older than the keyspace's grace time"),
   AHEAD("found the stamp more than a minute ahead of its clock"),
   BEHIND("has this key with a stamp more than a minute newer, so a clock is or was wrong"),
-  /** To a read, from level 3 on. */
+  /** To a read. */
   CORRUPT("may have lost this key in a corrupt table block; see 'apex status'");
 
   public static final CopyAnswer[] ALL = values();

@@ -55,7 +55,6 @@ final class LsmEngine extends ForwardingEngine {
   private long itemBytes;
   private boolean isFlushing;
   private boolean isDropped;
-  private boolean isFrozen;
 
   /** The part of the manifest that the snapshot in progress has not written yet. */
   private ByteBuffer pendingManifest = KeySpan.OPEN;
@@ -447,16 +446,6 @@ final class LsmEngine extends ForwardingEngine {
     itemBytes = itemBytes();
     isTiered = true;
     isFlushing = true;
-  }
-
-  /** See {@link #isFrozen()}. */
-  void setFrozen(boolean freezes) {
-    isFrozen = freezes;
-  }
-
-  @Override
-  public boolean isFrozen() {
-    return isTiered && isFrozen;
   }
 
   void endFlush() {

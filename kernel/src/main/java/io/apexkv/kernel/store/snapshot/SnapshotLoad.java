@@ -131,20 +131,6 @@ final class SnapshotLoad {
     return !problem.isEmpty();
   }
 
-  /** What is damaged, for a person. */
-  String damage() {
-    if (!problem.isEmpty()) {
-      return problem;
-    }
-    return reader.isDamaged()
-        ? reader.damage()
-        : "the snapshot of group "
-            + header.group()
-            + " at index "
-            + header.index()
-            + " is not what its header says";
-  }
-
   private boolean isCleared() {
     state.sessions().clear();
     state.sessions().setPendingTtlReset(PendingTtlReset.NONE);

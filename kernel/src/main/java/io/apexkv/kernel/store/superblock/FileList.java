@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.superblock;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -87,7 +86,7 @@ public final class FileList {
    */
   public @Nullable String problem(Superblock found) {
     List<FileId> unrecorded = unrecorded(found.log());
-    if (found.level() >= ClusterLevel.THREE && unrecorded.size() == 1) {
+    if (found.allowsLogFileGaps() && unrecorded.size() == 1) {
       return null; // any spare file may have been released
     }
     unrecorded.remove(found.log().unrecorded());

@@ -269,6 +269,16 @@ public record Superblock(
     return has(AT_LEVEL_3) ? ClusterLevel.THREE : has(AT_LEVEL_2) ? ClusterLevel.TWO : 0;
   }
 
+  /** Whether a restore and a loss of log entries leave a flag. Below level 2 they do not. */
+  public boolean recordsLosses() {
+    return has(AT_LEVEL_2);
+  }
+
+  /** Whether any spare log file may have been released. Below level 3 only the last one was. */
+  boolean allowsLogFileGaps() {
+    return has(AT_LEVEL_3);
+  }
+
   /** A copy that allows the formats of level 2 or higher. */
   public Superblock raisedTo(int level) {
     return with(

@@ -18,7 +18,6 @@ import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -172,7 +171,7 @@ final class Recovery {
   /** Only a restore writes terms before the first boot. Below level 2, no flag remembers it. */
   private boolean lacksSnapshotOfOldRestore(Superblock found, Superblock.HardState row) {
     return found.bootCounter() == 0
-        && found.level() < ClusterLevel.TWO
+        && !found.recordsLosses()
         && row.term() > 0
         && replay.sink().coveredIndex(row.group()) == 0;
   }
@@ -184,8 +183,7 @@ final class Recovery {
   /** Only level 2 can note a loss. And a cut relies on the superblock's terms and votes. */
   private void logRead(Superblock found, LogEnd end) {
     LogLoss loss = end.loss();
-    if (loss == null
-        || (found.level() >= ClusterLevel.TWO && end.highestBoot() <= found.bootCounter())) {
+    if (loss == null || (found.recordsLosses() && end.highestBoot() <= found.bootCounter())) {
       readUnusedFiles(found, end);
     } else {
       damage(loss.message());

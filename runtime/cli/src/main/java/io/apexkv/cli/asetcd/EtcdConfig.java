@@ -163,7 +163,7 @@ final class EtcdConfig {
 
   private int maxTxnOps() {
     int operations = flags.number("max-txn-ops", EtcdServices.DEFAULT_MAX_TXN_OPS);
-    if (operations >= RevisionRequest.MAX_LEVEL_3_STEPS) {
+    if (operations >= RevisionRequest.MAX_TALLIED_STEPS) {
       flags.ignore("max-txn-ops", "only above 8,192 steps in a Txn; keep the flag");
     }
     return operations;

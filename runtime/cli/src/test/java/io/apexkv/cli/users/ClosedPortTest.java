@@ -80,7 +80,7 @@ class ClosedPortTest {
     assertFalse(logIn(closed, "127.0.0.1", "etcd7.root", "pw7").isUnlimited());
     assertEquals(enabled, ClosedPort.follow(closed, 9));
 
-    UserTable pending = ClosedPort.follow(enabled, 8, 3);
+    UserTable pending = enabled.with(new RoleRow("etcd8-peer-port-closing", List.of()));
     assertTrue(ClosedPort.isPending(pending, 8));
     assertNull(ClosedPort.of(pending));
     assertEquals(closed, ClosedPort.follow(pending, 8));

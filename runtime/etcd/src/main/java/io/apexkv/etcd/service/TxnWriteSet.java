@@ -49,7 +49,7 @@ final class TxnWriteSet {
       }
       // The nodes would refuse it too, but comparing all its keys would hold up other calls.
       EtcdErrors.require(
-          keys.deletions.size() <= RevisionRequest.MAX_LEVEL_3_STEPS,
+          keys.deletions.size() <= RevisionRequest.MAX_TALLIED_STEPS,
           EtcdErrors.TOO_MANY_OPERATIONS);
     }
     TreeSet<ByteString> own = new TreeSet<>(ORDER);
@@ -65,7 +65,7 @@ final class TxnWriteSet {
   private void putAll(TreeSet<ByteString> keys) {
     keys.forEach(key -> EtcdErrors.require(puts.add(key), EtcdErrors.DUPLICATE_KEY));
     EtcdErrors.require(
-        puts.size() <= RevisionRequest.MAX_LEVEL_3_STEPS, EtcdErrors.TOO_MANY_OPERATIONS);
+        puts.size() <= RevisionRequest.MAX_TALLIED_STEPS, EtcdErrors.TOO_MANY_OPERATIONS);
     for (DeleteRangeRequest deletion : deletions) {
       ByteString key = keys.ceiling(deletion.getKey());
       ByteString end = deletion.getRangeEnd();

@@ -108,7 +108,7 @@ public final class KernelSubject implements Subject {
 
   @Override
   public int firstGroup() {
-    return kernel.hasMapGroup() ? 0 : 1;
+    return 0;
   }
 
   @Override

@@ -66,7 +66,7 @@ public final class RunHistory {
     forgotten = isLoaded && !hasChanged ? forgotten : new ApplyPosition(index, 0);
   }
 
-  /** Includes the history in snapshots. That needs level 3. */
+  /** Includes the history in snapshots. */
   public void startSaving() {
     isSaved = true;
   }

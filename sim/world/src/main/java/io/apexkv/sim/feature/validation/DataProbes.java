@@ -96,7 +96,7 @@ final class DataProbes {
     add(what, WRONG_GROUP, ClientCommand.READ_INDEX, encode(unknown));
     add(what, WRONG_GROUP, ClientCommand.GET_GROUP, encode(unknown));
     add(what, WRONG_GROUP, ClientCommand.OPEN_SESSION, encode(unknown, 0, 0));
-    add(what, WRONG_GROUP, ClientCommand.SAVE_SNAPSHOT, encode(unknown, 1L));
+    add(what, WRONG_GROUP, ClientCommand.SAVE_SNAPSHOT, encode(unknown, 1L, 3L));
     add(what, WRONG_GROUP, ClientCommand.WATCH, encode(unknown, 0L, 0, none, KEY));
     add(
         what,
@@ -118,7 +118,7 @@ final class DataProbes {
           encode(group, Probe.UNKNOWN_SESSION, number, 0L, del, KEY));
     }
     add("nonzero padding", MALFORMED, ClientCommand.OPEN_SESSION, encode(group, 0, 1));
-    add("index 0", MALFORMED, ClientCommand.SAVE_SNAPSHOT, encode(group, 0L));
+    add("index 0", MALFORMED, ClientCommand.SAVE_SNAPSHOT, encode(group, 0L, 3L));
     add("an unaligned offset", MALFORMED, ClientCommand.FETCH_SNAPSHOT, encode(group, 1L, 1L, 1L));
     add("a negative node", MALFORMED, ClientCommand.TRANSFER_LEADER, encode(group, -1L));
     add(
