@@ -86,7 +86,7 @@ services:
       disable: true
 
   prometheus:
-    image: docker.io/prom/prometheus:v3.5.0
+    image: docker.io/prom/prometheus:v3.17.0
     user: "10001:65534" # the owner of the keys, and the group of its own data
     restart: unless-stopped
     depends_on:

@@ -20,9 +20,9 @@ jobs:
     timeout-minutes: 120
     steps:
       # CI builds the released commits, so it needs the whole history.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0}
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: "25", cache: maven}
       # The runner has Chromium.
       - uses: ./.github/languages
@@ -41,14 +41,14 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: "25", cache: maven}
       - run: .ci/release
       - run: ./apex dist --platform ${{ matrix.platform }}
       # Fails if the tag is not the version in pom.xml.
       - run: ls "target/apexkv-${GITHUB_REF_NAME#v}-${{ matrix.platform }}.tar.gz"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.platform }}
           path: target/apexkv-*.tar.gz
@@ -59,8 +59,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: "25", cache: maven}
       - run: .ci/library
       - run: mkdir packages && ./apex dist --packages packages
@@ -69,7 +69,7 @@ jobs:
           version=${GITHUB_REF_NAME#v}
           cp "clients/java/target/library/apexkv-client-$version"{,-sources,-javadoc}.jar packages
           ls "packages/apexkv-$version"{-py3-none-any.whl,.tgz,.crate}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: {name: packages, path: packages}
 
   release:
@@ -82,7 +82,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: {merge-multiple: true}
       - run: |
           sha256sum apexkv-* THIRD-PARTY-NOTICES.txt > SHA256SUMS
