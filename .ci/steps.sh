@@ -43,15 +43,14 @@ verify_on_app() {
     -Dapex.nodeCache="$PWD/target/app/node.aot" -Dapex.nodeClassPath="$(IFS=: && echo "${jars[*]}")" "$@"
 }
 
-# The commits of all releases, oldest first.
-releases() { awk '/^[0-9a-f]/ { print $1 }' .ci/compatibility/releases.txt; }
+# The commit and level of the latest release.
+read -r latest_release latest_level _ < <(tail -n 1 .ci/compatibility/releases.txt)
 
-# with_release COMMIT COMMAND...: appends the options that ReleaseUpgradeTest needs
+# with_release COMMAND...: appends the options that the upgrade tests need
 with_release() {
-  local build level
-  build=$(.ci/released "$1")
-  level=$(awk -v commit="$1" '$1 == commit { print $2 }' .ci/compatibility/releases.txt)
-  "${@:2}" -Dapex.upgradeFrom="$build" -Dapex.upgradeLevel="$level"
+  local build
+  build=$(.ci/released "$latest_release")
+  "$@" -Dapex.upgradeFrom="$build" -Dapex.upgradeLevel="$latest_level"
 }
 
 # with_archive COMMAND...: packs the release archive, and appends the option that ReleaseArchiveTest needs

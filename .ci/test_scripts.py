@@ -75,6 +75,48 @@ class SurefireSummaryTest(InRepository):
             self.assertEqual(code == 1, "#b" in self.call(*command, code=code))
 
 
+class ChangelogTest(InRepository):
+    DIFFERENCES = {
+        "command server leave": "apex server leave",
+        "flag up --old-clients": "--old-clients",
+        "route GET /v1/cluster 200": "GET /v1/cluster",
+        "metric apex_keys": "apex_keys",
+        "metric apex_term group": "apex_term{group}",
+        "json server list: .servers[].zone.name": "servers[].zone",
+        "java junit.LatestLevel CLASS_REMOVED": "LatestLevel",
+        "java client.Outer$Inner#size(int,String) METHOD_REMOVED": "Outer.Inner.size",
+        "java client.Item#new(long) CONSTRUCTOR_REMOVED": "new Item",
+        "property apexkv.servers: java.lang.String": "apexkv.servers",
+    }
+
+    def judge(self, changelog, difference, code):
+        self.write("CHANGELOG.md", changelog)
+        script = HERE / "compatibility/changelog.py"
+        return self.call(sys.executable, script, "CHANGELOG.md", "1.0.0", text=difference, code=code)
+
+    def test_a_difference_passes_only_if_the_changelog_names_it(self):
+        for difference, name in self.DIFFERENCES.items():
+            others = " ".join(f"`{other}`" for other in self.DIFFERENCES.values() if other != name)
+            changelog = f"## 1.1.0\n### Breaking changes\n{others}\n"
+            self.assertIn(difference, self.judge(changelog, difference, code=1))
+            self.judge(f"{changelog}- `{name}` is gone.\n", difference, code=0)
+
+    def test_only_a_whole_code_span_among_the_new_breaking_changes_counts(self):
+        for changelog in (
+            "## 1.1.0\n### Breaking changes\n--dir `--directory` `apex up --dir`",
+            "## 1.1.0\n### Breaking changes\n### Added\n`--dir`",
+            "## 1.1.0\n### Breaking changes\n## 1.0.0\n### Breaking changes\n`--dir`",
+        ):
+            self.judge(changelog, "flag up --dir", code=1)
+
+    def test_the_name_of_a_type_does_not_cover_its_members(self):
+        self.judge("## 1.1.0\n### Breaking changes\n`Item`", "java client.Item#size() METHOD_REMOVED", code=1)
+
+    def test_no_difference_passes_and_an_unknown_line_fails(self):
+        self.judge("", "", code=0)
+        self.judge("", "Exception in thread main", code=1)
+
+
 class JavaChangesTest(InRepository):
     def check(self, findings=""):
         """Stands in for a build. Returns the classes that it could keep."""

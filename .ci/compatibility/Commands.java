@@ -25,7 +25,7 @@ public final class Commands {
     System.setIn(InputStream.nullInputStream());
     System.setOut(System.err);
     Method run =
-        mainClass()
+        Class.forName("io.apexkv.cli.Main")
             .getDeclaredMethod(
                 "run", String[].class, PrintStream.class, PrintStream.class, boolean.class);
     run.setAccessible(true);
@@ -36,14 +36,6 @@ public final class Commands {
       answers.println(code + " " + hex(out) + " " + hex(err));
     }
     System.exit(0);
-  }
-
-  private static Class<?> mainClass() throws ClassNotFoundException {
-    try {
-      return Class.forName("io.apexkv.cli.Main");
-    } catch (ClassNotFoundException firstRelease) {
-      return Class.forName("io.apexkv.runtime.cli.Main");
-    }
   }
 
   private static PrintStream printing(ByteArrayOutputStream bytes) {

@@ -4,15 +4,13 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.filter.JavaDocLikeClassFilter;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiBehavior;
+import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiHasAccessModifier;
 import japicmp.model.JApiParameter;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -21,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * {@code JavaApi EXCEPTIONS TODAY RELEASE...}: fails if a program that was written or compiled
- * against a release could break. TODAY and each RELEASE are folders of jars.
+ * {@code JavaApi RELEASE TODAY}: prints each change that could break a program that was written or
+ * compiled against the release. RELEASE and TODAY are folders of jars.
  *
  * <p>japicmp finds what breaks source and class files. It accepts a new case of an enum or sealed
  * type, and a new component of a record. These break switches and patterns, so {@link PublicTypes}
@@ -31,42 +29,13 @@ import java.util.stream.Stream;
 public final class JavaApi {
 
   private final Set<String> breaks = new TreeSet<>();
-  private final String release;
 
-  private JavaApi(String release) {
-    this.release = release;
-  }
+  private JavaApi() {}
 
   public static void main(String[] args) throws Exception {
-    Set<String> breaks = new TreeSet<>();
-    Set<String> releases = new TreeSet<>();
-    List<File> today = jars(args[1]);
-    for (String folder : Arrays.asList(args).subList(2, args.length)) {
-      JavaApi api = new JavaApi(Path.of(folder).getFileName().toString());
-      api.compare(jars(folder), today);
-      breaks.addAll(api.breaks);
-      releases.add(api.release);
-    }
-    Set<String> exceptions = new TreeSet<>(Files.readAllLines(Path.of(args[0])));
-    exceptions.removeIf(line -> !releases.contains(line.split(" ")[0]));
-    List<String> faults = new ArrayList<>();
-    for (String line : breaks) {
-      if (exceptions.stream().noneMatch(exception -> covers(exception, line))) {
-        faults.add("breaks a program: " + line);
-      }
-    }
-    for (String exception : exceptions) {
-      if (breaks.stream().noneMatch(line -> covers(exception, line))) {
-        faults.add("an exception that is not needed: " + exception);
-      }
-    }
-    faults.forEach(System.out::println);
-    System.exit(faults.isEmpty() ? 0 : 1);
-  }
-
-  /** In an exception, "#*" stands for any member. */
-  private static boolean covers(String exception, String line) {
-    return exception.equals(line) || exception.equals(line.replaceFirst("#\\S+", "#*"));
+    JavaApi api = new JavaApi();
+    api.compare(jars(args[0]), jars(args[1]));
+    api.breaks.forEach(System.out::println);
   }
 
   private static List<File> jars(String folder) throws IOException {
@@ -100,11 +69,11 @@ public final class JavaApi {
     }
     compared.forEach(this::collect);
     Set<String> spring = SpringNames.of(before.all());
-    System.out.printf(
-        "%s: compared %d public types, and %d Spring properties and beans%n",
-        release, compared.size(), spring.size());
+    System.err.printf(
+        "compared %d public types, and %d Spring properties and beans%n",
+        compared.size(), spring.size());
     spring.removeAll(SpringNames.of(now.all()));
-    spring.forEach(name -> add(name, "REMOVED_OR_CHANGED"));
+    breaks.addAll(spring);
   }
 
   private static List<String> withLibraries(List<File> jars) {
@@ -119,6 +88,9 @@ public final class JavaApi {
   private void collect(JApiClass type) {
     String name = type.getFullyQualifiedName();
     collect(name, type);
+    if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
+      return; // one difference, not one for each member
+    }
     collect(name, type.getSuperclass());
     type.getInterfaces().forEach(one -> collect(name, one));
     type.getFields().forEach(field -> collect(name + "#" + field.getName(), field));
@@ -148,6 +120,6 @@ public final class JavaApi {
   }
 
   private void add(String name, String change) {
-    breaks.add(release + " " + name.replaceFirst("^io\\.apexkv\\.", "") + " " + change);
+    breaks.add("java " + name.replaceFirst("^io\\.apexkv\\.", "") + " " + change);
   }
 }

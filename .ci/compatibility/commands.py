@@ -20,7 +20,7 @@ class Done(NamedTuple):
 class Commands:
     def __init__(self, checkout: Path, place: Path) -> None:
         """The commands run in the folder `place`."""
-        app = next(folder for folder in (checkout / "target/app", checkout / "runtime/target/app") if folder.exists())
+        app = checkout / "target/app"
         java = Path(os.environ["JAVA_HOME"], "bin")
         source = Path(__file__).resolve().with_name("Commands.java")
         subprocess.run([java / "javac", "-J-XX:TieredStopAtLevel=1", "-d", place, source], check=True)

@@ -12,7 +12,7 @@ from pathlib import Path
 from ports import HTTP_OFFSET, free_ports
 from surveyor import Surface, Surveyor
 
-SMALL_NODE = ("--election-timeout 1000", "--memory 256m", "--segment-bytes 8m")
+SMALL_NODE = "--election-timeout 1000 --memory 256m --segment-bytes 8m"
 SHORT_LOAD = "put-1 --seconds 1 --warm-up 0 --keys 10"
 
 REQUESTS = (
@@ -22,6 +22,7 @@ REQUESTS = (
     "GET /v1/kv/{a}1",
     "HEAD /v1/kv/{a}1",
     "GET /v1/kv/{a}1?replica",
+    "GET /v1/kv/{a}1?stale",
     "GET /v1/kv?prefix={a}&limit=1",
     "GET /v1/kv?from=a&to=z&reverse&keys",
     "GET /v1/watch/{a}1?previous",
@@ -35,9 +36,16 @@ REQUESTS = (
     "GET /v1/cluster",
     "GET /health/live",
     "GET /health/ready",
+    "GET /health/ready?keyspace=carts",
     "GET /",
     "GET /metrics",
 )
+
+ETCD_REQUESTS = (
+    "GET /livez", "GET /readyz", "GET /readyz/non_learner", "GET /readyz/data_corruption", "GET /health",
+    "GET /health?serializable=true", "GET /version", "POST /v3/maintenance/status", "POST /v3/cluster/member/list",
+    "GET /metrics",
+)  # fmt: skip
 
 STATEMENTS = (
     "PUT k v", "GET k", "GET absent", "CAS k v w", "CAS k v x", "DEL k", "PING", "METRICS", "STATUS",
@@ -85,18 +93,15 @@ def survey(checkout: Path) -> Surface:
 
 def running_cluster(build: Surveyor) -> None:
     *ports, spare = free_ports(4)
-    options = build.known("up", f"--http +{HTTP_OFFSET}", *SMALL_NODE)
+    options = f"--http +{HTTP_OFFSET} {SMALL_NODE}"
     try:
         build.require(f"up --dir up --groups 2 --ports {','.join(map(str, ports))} {options}")
         build.probe("keyspace create", "--dir up carts --kind quorum --sloppy")
-        if "--http" in options:
-            routes(build, ports[0] + HTTP_OFFSET)
+        routes(build, ports[0] + HTTP_OFFSET)
         reports(build, f"127.0.0.1:{ports[0]}")
-        if "as-etcd" in build.flags:  # from that release on, these also report the history keyspace
-            build.request(ports[0] + HTTP_OFFSET, "GET", "/v1/keyspaces")
-            build.request(ports[0] + HTTP_OFFSET, "GET", "/metrics")
-        if "--add" in build.flags["up"]:
-            changes(build, spare)
+        for path in ("/v1/keyspaces", "/metrics"):  # now they also report the history keyspace
+            build.request(ports[0] + HTTP_OFFSET, "GET", path)
+        changes(build, spare)
     finally:
         build.commands.run("down --dir up")
 
@@ -113,10 +118,8 @@ def routes(build: Surveyor, port: int) -> None:
 
 
 def reports(build: Surveyor, server: str) -> None:
-    verbs = build.require("cli --dir up -c HELP").split()
     for statement in STATEMENTS:
-        if statement.split()[0] in verbs:
-            build.probe("cli", f"--dir up -c '{statement}'", statement)
+        build.probe("cli", f"--dir up -c '{statement}'", statement)
     build.probe("cli", "--dir up --keyspace carts -c 'PUT k v' -c 'GET k'", "--keyspace")
     build.probe("logs", "--dir up 1 -n 1000")
     for command in ("status", "keyspace list", "server list", "server policy", "explain", "refound", "salvage"):
@@ -132,11 +135,6 @@ def reports(build: Surveyor, server: str) -> None:
     build.probe("restore", "saved.backup --dir restored")
     build.probe("chaos", f"--servers {server} --seconds 1 --rate 50", "--servers")
     build.probe("transfer", "--dir up 1")
-    if "user" in build.flags:
-        level_two(build)
-
-
-def level_two(build: Surveyor) -> None:
     build.probe("scrub", "--dir up --wait")
     build.probe("export", "--dir up keys.jsonl")
     build.probe("import", "--dir up keys.jsonl")
@@ -163,13 +161,12 @@ def stopped_node(build: Surveyor) -> None:
     port, etcd_port = free_ports(2)
     build.require("format --cluster 5eed --id 1 data")
     options = f"--id 1 --port {port} --peers 127.0.0.1:{port}:1 --data-dir data --record recording"
-    options += " " + build.known("node", *SMALL_NODE, f"--etcd-port {etcd_port}")
+    options += f" --etcd-port {etcd_port} {SMALL_NODE}"
     with subprocess.Popen([build.apex, "node", *options.split()], cwd=build.place, stdout=subprocess.DEVNULL) as node:
         try:
             while build.commands.run(f"cli 127.0.0.1:{port} -c 'PUT k v'").code != 0 and node.poll() is None:
                 time.sleep(0.1)
-            if "--etcd-port" in options:
-                etcd_routes(build, etcd_port)
+            etcd_routes(build, etcd_port)
         finally:
             node.terminate()
     build.probe("replay", "recording")
@@ -185,18 +182,17 @@ def etcd_routes(build: Surveyor, port: int) -> None:
             if probe.getresponse().status == 200:
                 break
         time.sleep(0.1)
-    for path in ("/livez", "/readyz", "/health", "/version", "/metrics"):
-        build.request(port, "GET", path)
+    for request in ETCD_REQUESTS:
+        build.request(port, *request.split())
 
 
 def simulator(build: Surveyor) -> None:
     build.probe("sim", "--seed 1", "--seed")
     build.probe("sim", "--seeds 1..1", "--seeds")
     build.probe("scenario", "figure-7-logs")
-    # A mutant that needs no faults spares 50 seeds. The first release has no such mutant, and no --features.
-    mutant = "redirects-everybody" if "--features" in build.flags["sim"] else "truncates-always"
+    # A mutant that needs no faults spares 50 seeds.
     # The hunt ends at its first kill, whose seed changes with the planner.
-    build.probe("mutants", f"{mutant} --ranges 1 --seeds 200 --jobs 1 --json -")
+    build.probe("mutants", "redirects-everybody --ranges 1 --seeds 200 --jobs 1 --json -")
 
 
 def own_clusters(build: Surveyor) -> None:

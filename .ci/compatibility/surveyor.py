@@ -12,6 +12,7 @@ from commands import PATIENCE_SECONDS, Commands
 
 # Their keys are data, not fields: the faults, rare paths and pairs of feature and fault that a seed has met.
 TABLES = (".faults", ".marks", ".meetings", ".idleFaults", ".exemptions")
+BODIES = {"PUT": "v", "POST": "{}"}
 WATCHED = "/v1/kv/{a}1"
 OPTION = re.compile(r"^ {2,6}(--?\w[\w-]*(?:, --?\w[\w-]*)*)", re.MULTILINE)
 SAMPLE = re.compile(r"^(\w+)(?:\{(.*)\})? ", re.MULTILINE)
@@ -86,12 +87,8 @@ class Surveyor:
             listed = text.partition("\nOptions:\n")[2].partition("\nExit codes")[0]
         return [f"{command} {name}".strip() for name in re.findall(r"^  (\w[\w-]*)", listed, re.MULTILINE)]
 
-    def known(self, command: str, *options: str) -> str:
-        """Those of some options, such as '--memory 1g', that this build has."""
-        return " ".join(option for option in options if option.split()[0] in self.flags[command])
-
     def probe(self, command: str, arguments: str = "", kind: str = "") -> None:
-        """Notes the fields that a command prints with --json, unless the build is too old for the arguments."""
+        """Notes the fields that a command prints with --json, unless the build lacks the command or a flag."""
         words = shlex.split(arguments if "--json" in arguments else f"--json {arguments}")
         if not {word for word in words if word.startswith("--")} <= self.flags.get(command, set()):
             return
@@ -105,7 +102,7 @@ class Surveyor:
         """Notes a route with its status, and the fields or metrics of its answer. A watch gets one change."""
         connection = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE_SECONDS)
         try:
-            connection.request(method, urllib.parse.quote(path, safe="/?&="), body="v" if method == "PUT" else None)
+            connection.request(method, urllib.parse.quote(path, safe="/?&="), body=BODIES.get(method))
             answer = connection.getresponse()
             kind = answer.getheader("Content-Type", "")
             if "event-stream" in kind:
