@@ -5,6 +5,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import release_6ca7d161
 import release_7ab97695
 import release_255c56e3
 import release_346aca25
@@ -16,6 +17,7 @@ MAKERS = {
     "255c56e3": release_255c56e3.make,
     "7ab97695": release_7ab97695.make,
     "346aca25": release_346aca25.make,
+    "6ca7d161": release_6ca7d161.make,
 }
 
 
