@@ -62,9 +62,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not ended a scrub for two days. Run 'apex scrub --wait'."
 
-      # Older releases export only the free space.
       - alert: ApexKVDiskNearlyFull
-        expr: (apexkv_disk_writable_bytes or apexkv_disk_free_bytes) < 0.1 * apexkv_disk_size_bytes
+        expr: apexkv_disk_writable_bytes < 0.1 * apexkv_disk_size_bytes
         for: 5m
         labels: {severity: warning}
         annotations:

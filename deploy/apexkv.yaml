@@ -8,7 +8,7 @@ data-dir: /var/lib/apexkv/data
 memory: 2g
 bootstrap: true
 groups: 16
-cross-partition-transactions: true  # permanent; the 'apex backup' of older versions is then refused
+cross-partition-transactions: true  # permanent
 
 nodes:
   1:
