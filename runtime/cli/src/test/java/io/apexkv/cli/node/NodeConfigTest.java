@@ -132,9 +132,12 @@ class NodeConfigTest {
         assertThrows(UserMistake.class, () -> table(Map.of("APEX_NODE_MEMORY", "lots")))
             .paragraph();
     assertTrue(said.endsWith("--memory comes from APEX_NODE_MEMORY."), said);
-    said =
-        assertThrows(UserMistake.class, () -> table(Map.of("APEX_NODE_OLD_CLIENTS", "true")))
-            .paragraph();
+  }
+
+  @Test
+  void aRemovedVariableNamesTheUpgradeStep() {
+    Map<String, String> environment = Map.of("APEX_NODE_OLD_CLIENTS", "true");
+    String said = assertThrows(UserMistake.class, () -> table(environment)).paragraph();
     assertTrue(said.contains("has removed it. Upgrade the programs"), said);
   }
 

@@ -25,6 +25,7 @@ class CrossPartitionCodecTest {
 
   private static final byte[] BOTH_ABSENT = {ResultCodes.THEN_RAN, 0, 0};
   private static final List<Integer> ONE_TXN = List.of(ClientCommand.TXN);
+  private static final List<Integer> ONE_LONG_READ = List.of(ClientCommand.LONG_READ);
 
   private boolean isEnabled = true;
   private boolean awaitsPolicy;
@@ -103,7 +104,7 @@ class CrossPartitionCodecTest {
         List.of(
             "UNKNOWN: lost", "BUSY: locked", ErrorCause.SEVERAL_PARTITIONS.message("1 and 2"))) {
       client.error(error);
-      assertEquals(ONE_TXN, pending());
+      assertEquals(ONE_LONG_READ, pending());
     }
     millis += GroupRequest.RETRY_MILLIS;
     client.error("UNKNOWN: lost");
@@ -144,7 +145,8 @@ class CrossPartitionCodecTest {
             "MGET" + " a".repeat(65))) {
       client.receive(command + "\r\n");
       while (!pending().isEmpty()) {
-        assertTrue(namedKeys().size() > 1, command);
+        assertTrue(pending().equals(ONE_LONG_READ) || namedKeys().size() > 1, command);
+        millis += 100;
         client.error(error);
       }
       assertEquals("-ERR " + error + "\r\n", client.replies());
@@ -237,6 +239,6 @@ class CrossPartitionCodecTest {
     assertEquals(List.of(), pending());
     isEnabled = true;
     client.wake();
-    assertEquals(ONE_TXN, pending());
+    assertEquals(ONE_LONG_READ, pending());
   }
 }

@@ -91,6 +91,7 @@ class RedisCodecTest {
   @Test
   void aDeletionThatFailsHalfWayIsUnknown() {
     client.receive("DEL" + " a".repeat(65) + "\r\nPING\r\n");
+    client.error("BUSY: no memory for a long transaction");
     client.answer(ClientAnswer.OK);
     client.error("NO_LEADER: none");
     while (!client.requests.isEmpty()) {
@@ -316,6 +317,7 @@ class RedisCodecTest {
     ByteBuffer page = ByteBuffer.allocate(23).putLong(1).put((byte) 0).putInt(1);
     client.answer(
         ClientAnswer.PAGE, page.putInt(1).put((byte) 'a').putInt(1).put((byte) 'b').array());
+    client.answer(ClientAnswer.RESULTS, DONE); // the replicated cursor
     String cursor = client.replies().split("\r\n")[2];
     for (int i = 0; i < ScanCursors.BYTES / 4096; i++) {
       port.cursors.add(0, 0, 0, new byte[4096]);
