@@ -50,8 +50,7 @@ public final class LostGroups {
   void evaluate(Kernel kernel, Superblock superblock) {
     isAlone = superblock.voters().size() == 1;
     for (RepairTracker.Open damage : kernel.repairs().open()) {
-      boolean exists = damage.group() != 0 || kernel.hasMapGroup();
-      if (exists && kernel.view(damage.group()).isStateLost()) {
+      if ( kernel.view(damage.group()).isStateLost()) {
         lost.add(damage.group());
       }
     }
