@@ -53,7 +53,7 @@ class QuorumRiskTest {
         founders("a", "a", "b").with(new ServerRow(4, "c:4", "", 150, ServerRow.State.MEMBER, 1));
     assertTrue(warnings(spare).contains("wait for rebalancing"));
     assertTrue(warnings(inZone(spare, 3, 4)).endsWith("third zone"));
-    assertTrue(warnings(spare.withLevel(2)).contains("server set ID --zone"));
+    assertTrue(warnings(inZone(spare, 1)).contains("server set ID --zone"));
   }
 
   @Test
@@ -81,7 +81,7 @@ class QuorumRiskTest {
         IntStream.rangeClosed(1, hosts.length)
             .mapToObj(id -> new Member(id, hosts[id - 1] + ":" + id))
             .toList();
-    return ClusterMap.ofFounders(members, 2).withLevel(3);
+    return ClusterMap.ofFounders(members, 2);
   }
 
   private static ClusterMap inZone(ClusterMap map, int... servers) {

@@ -147,7 +147,6 @@ public final class DirectoryCheck {
     checkSnapshots(newest);
     checkParked(newest);
     DryBoot.Outcome atBoot = DryBoot.of(files, newest, lostGroups);
-    refusal = refusal == null ? lostGroups.refusal() : refusal;
     refusal = atBoot.refusal() == null ? refusal : atBoot.refusal();
     loss = atBoot.loss();
     hasHoles = atBoot.hasHoles();
@@ -218,7 +217,7 @@ public final class DirectoryCheck {
         refusal = problem;
       } else {
         FileId older = new FileId(FileId.Kind.SNAPSHOT, file.id() ^ 1);
-        lostGroups.damaged(file.id() >>> 8, problem, new SnapshotScan(files, newest, older));
+        lostGroups.damaged(file.id() >>> 8, new SnapshotScan(files, newest, older));
       }
       if (damages.stream().noneMatch(range -> range.file().equals(file))) {
         damages.add(scan.asDamagedWhole());

@@ -1,5 +1,6 @@
 package io.apexkv.server.offline;
 
+import java.util.Optional;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.base.Nullable;
@@ -23,23 +24,21 @@ import java.util.stream.Stream;
  */
 public final class LostGroups {
 
-  private record Unloadable(String problem, @Nullable SnapshotHeader intactOlder) {}
-
-  private final Map<Long, Unloadable> unloadable = new TreeMap<>();
+  /** By group: the header of its older snapshot, if that is intact. */
+  private final Map<Long, Optional<SnapshotHeader>> unloadable = new TreeMap<>();
   private final SortedSet<Long> lost = new TreeSet<>();
   private final SortedSet<Long> withCorruptTables = new TreeSet<>();
 
   /** Whether the node has never known another server. */
   private boolean isAlone;
 
-  private @Nullable String refusal;
 
   LostGroups() {}
 
   /** The newest snapshot of a group has a header, but is damaged. */
-  void damaged(long group, String problem, SnapshotScan older) {
+  void damaged(long group, SnapshotScan older) {
     boolean isIntact = older.read((buffer, offset, length) -> {}) == null;
-    unloadable.put(group, new Unloadable(problem, isIntact ? older.header() : null));
+    unloadable.put(group, Optional.ofNullable(isIntact ? older.header() : null));
   }
 
   void lacksTable(long group) {
@@ -55,25 +54,13 @@ public final class LostGroups {
       }
     }
     unloadable.forEach(
-        (group, snapshot) -> {
+        (group, older) -> {
           GroupView log = kernel.view(group);
-          SnapshotHeader older = snapshot.intactOlder();
-          if (log.firstIndex() == 1
-              || (older != null && log.termAt(older.index()) == older.term())) {
-            return;
-          }
-          if (superblock.level() >= ClusterLevel.TWO) {
+          if (log.firstIndex() != 1
+              && older.filter(header -> log.termAt(header.index()) == header.term()).isEmpty()) {
             lost.add(group);
-          } else {
-            refusal = snapshot.problem();
           }
         });
-  }
-
-  /** Why the node would halt when it loads its snapshots; null if it would not. */
-  @Nullable
-  String refusal() {
-    return refusal;
   }
 
   /** The ids of the groups that have lost some or all keys, ascending. */

@@ -86,7 +86,7 @@ class DirectoryCheckTest {
       assertEquals("[]", check.damages().toString());
       assertNull(check.refusal());
       assertTrue(check.entries() > 100 && check.batches() > 100);
-      assertEquals(40, check.snapshots().getFirst().items());
+      assertEquals(40, check.keys(1));
       assertThrows(DirectoryLock.HeldException.class, () -> DirectoryLock.take(original).close());
     }
     assertEquals(before, state(original));
@@ -111,9 +111,8 @@ class DirectoryCheckTest {
     String what = only(check, end, 700).what();
     assertTrue(what.startsWith(DamagedRange.DAMAGED + ". Batch 1."), what);
     assertTrue(what.contains(" of group 1"), what);
-    assertTrue(
-        String.valueOf(check.refusal()).startsWith("log file " + end.id() + ", offset "),
-        check::refusal);
+    assertNull(check.refusal());
+    assertTrue(check.hasHoles() || check.loss() != null);
   }
 
   /** The other snapshot is written over next. */
@@ -141,27 +140,16 @@ class DirectoryCheckTest {
   }
 
   @Test
-  void belowLevel2DamageOfBothSnapshotsKeepsTheNodeFromServing() throws Exception {
-    FileId newest = UsedDirectory.newestSnapshot(directory);
-    Files.delete(
-        directory.resolve(FileNames.of(new FileId(FileId.Kind.SNAPSHOT, newest.id() ^ 1))));
-    flip(newest, 200_000);
-    DirectoryCheck check = check();
-    only(check, newest, 200_000);
-    assertTrue(String.valueOf(check.refusal()).startsWith("snapshot file "), check::refusal);
-  }
-
-  @Test
   void damageOfTheSuperblockIsNamed() throws Exception {
     flip(Superblock.FILE, 40);
     DirectoryCheck check = check();
     only(check, Superblock.FILE, 40);
-    assertNotNull(check.refusal());
+    assertNull(check.refusal(), "the second file has a copy");
     flip(Superblock.FILE, Superblock.SLOT_BYTES + 40);
     DirectoryCheck both = check();
     assertEquals(2, both.damages().size());
-    assertNull(both.superblock());
-    assertNotNull(both.refusal());
+    assertNotNull(both.superblock());
+    assertNull(both.refusal());
   }
 
   @Test
@@ -170,8 +158,9 @@ class DirectoryCheckTest {
       flip(file, 40);
       flip(file, Superblock.SLOT_BYTES + 40);
     }
-    assertEquals(
-        List.of(Superblock.FILE, Superblock.FILE, Superblock.SECOND_FILE, Superblock.SECOND_FILE),
+    assertNull(check().superblock());
+    assertNotNull(check().refusal());
+    assertEquals(List.of(Superblock.FILE, Superblock.FILE,  Superblock.SECOND_FILE, Superblock.SECOND_FILE),
         check().damages().stream().map(DamagedRange::file).toList());
   }
 
@@ -182,8 +171,7 @@ class DirectoryCheckTest {
     DirectoryCheck check = check();
     assertEquals("The file is missing", check.damages().getFirst().what());
     assertTrue(
-        String.valueOf(check.refusal()).contains("log file " + end.id() + " is missing"),
-        check::refusal);
+        String.valueOf(check.loss()).contains("log file " + end.id() + " is missing"), check::loss);
   }
 
   @Test
@@ -200,7 +188,7 @@ class DirectoryCheckTest {
       DirectoryCheck check = DirectoryCheck.of(files);
       DamagedRange range = only(check, end, 0);
       assertEquals(files.bytes(end), range.bytes());
-      assertTrue(String.valueOf(check.refusal()).contains("can't be read"), check::refusal);
+      assertTrue(String.valueOf(check.loss()).contains("can't be read"), check::loss);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.apexkv.server.offline;
 
+import java.util.Set;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.store.superblock.LogFiles;
@@ -26,6 +27,9 @@ public final class UsedDirectory {
   private static final int KEYS = 40;
   private static final int LEAST_BATCHES = 4;
 
+  private static final FileId EVEN_SNAPSHOT = new FileId(FileId.Kind.SNAPSHOT, 256);
+  private static final FileId ODD_SNAPSHOT = new FileId(FileId.Kind.SNAPSHOT, 257);
+
   private UsedDirectory() {}
 
   /** Runs a node until its directory has all kinds of files. */
@@ -47,10 +51,9 @@ public final class UsedDirectory {
   }
 
   private static boolean hasAllFiles(Path directory) throws IOException {
-    List<FileId.Kind> kinds =
-        FileNames.sizes(directory).keySet().stream().map(FileId::kind).toList();
-    return Collections.frequency(kinds, FileId.Kind.WAL) >= SEGMENTS
-        && Collections.frequency(kinds, FileId.Kind.SNAPSHOT) == 2;
+    Set<FileId> files = FileNames.sizes(directory).keySet();
+    return files.stream().filter(file -> file.kind() == FileId.Kind.WAL).count() >= SEGMENTS
+        && files.containsAll(List.of(EVEN_SNAPSHOT, ODD_SNAPSHOT));
   }
 
   /** The file in which the log ends; it has several batches that a start needs. */
@@ -81,10 +84,9 @@ public final class UsedDirectory {
   public static FileId newestSnapshot(Path directory) throws Exception {
     try (StoppedFiles files = StoppedFiles.open(directory)) {
       Superblock newest = Objects.requireNonNull(files.superblock().newest(), "it is intact");
-      FileId even = new FileId(FileId.Kind.SNAPSHOT, 256);
-      FileId odd = new FileId(FileId.Kind.SNAPSHOT, 257);
-      long evenSequence = new SnapshotScan(files, newest, even).sequence();
-      return evenSequence > new SnapshotScan(files, newest, odd).sequence() ? even : odd;
+      long evenSequence = new SnapshotScan(files, newest, EVEN_SNAPSHOT).sequence();
+      long oddSequence = new SnapshotScan(files, newest, ODD_SNAPSHOT).sequence();
+      return evenSequence > oddSequence ? EVEN_SNAPSHOT : ODD_SNAPSHOT;
     }
   }
 
