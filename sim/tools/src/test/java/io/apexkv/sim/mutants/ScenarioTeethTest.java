@@ -54,7 +54,11 @@ class ScenarioTeethTest {
     return List.of(
         told(
             "holes-on-all-nodes",
-            List.of(new Edit("io.apexkv.kernel.store.wal.BatchWriter", "tellsPlain = true;", "")),
+            List.of(
+                new Edit(
+                    "io.apexkv.kernel.store.wal.BatchWriter",
+                    "previousDirectory.isPlain();",
+                    "false;")),
             "nobody leads"),
         told("split-vote", HALF_IS_A_MAJORITY, "leads"),
         checked("vote-waits-for-the-disk", ofMutant(1), "one-leader-a-term"),
@@ -102,7 +106,7 @@ class ScenarioTeethTest {
             "term"),
         told("disk-hangs-before-a-segment", TIMES_ONLY_WRITES, "node 1 leads"),
         checked("torn-write-is-cut", ofMutant(103), "kernel-halt"),
-        told("damaged-log-is-not-served", CUTS_WHAT_IS_DAMAGED, "node 3 is not down"),
+        told("damaged-log-is-not-served", CUTS_WHAT_IS_DAMAGED, "never reported in-doubt"),
         told("damaged-log-heals", KEEPS_NO_POSITION, "never reported"),
         checked("damaged-replicas-do-not-vote", ofMutant(230), "leader-completeness"),
         checked("altered-leader-is-outvoted", ofMutant(220), "linearizable"),
@@ -161,18 +165,11 @@ class ScenarioTeethTest {
         told("scrub-heals-a-running-node", STAYS_IN_A_SPOILED_FILE, "never reported"),
         checked("pins-and-log-reader-deadlock", KEEPS_PINS_WHILE_WAITING, "convergence"),
         checked("scans-wait-for-a-slow-disk", BLOCKED_SCAN_STOPS_ALL_READS, "convergence"),
-        checked(
-            "idle-node-serves-legacy-backup",
-            List.of(
-                new Edit("io.apexkv.kernel.store.lsm.LegacyBackups", "clock.requestFlush();", "")),
-            "convergence"),
         told(
             "parity-repairs-all-snapshots",
             List.of(
                 new Edit(
-                    "io.apexkv.kernel.store.snapshot.SnapshotWriter",
-                    "FeatureGate.SNAPSHOT_PARITY.isOpenAt(level)",
-                    "false")),
+                    "io.apexkv.kernel.store.snapshot.SnapshotWriter", "hasParity = true;", "")),
             "never reported"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }

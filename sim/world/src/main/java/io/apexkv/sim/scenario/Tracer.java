@@ -3,6 +3,7 @@ package io.apexkv.sim.scenario;
 import io.apexkv.kernel.DamageLocation;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.VoteAnswer;
 import io.apexkv.sim.disk.SectorRange;
@@ -11,6 +12,7 @@ import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.nio.ByteBuffer;
+import java.util.stream.Stream;
 
 /** Writes down what a reader of a trace wants to know. */
 final class Tracer implements WorldObserver {
@@ -132,7 +134,7 @@ final class Tracer implements WorldObserver {
       case DUPLICATE_ANSWERED -> "gives a repeated command its old answer";
       case LOG_FULL -> "has a full log";
       case BUSY -> "refuses a request, it is busy";
-      case FRAME_DROPPED -> "drops a frame from node " + first + " that is not whole";
+      case FRAME_DROPPED -> "drops a frame from node " + first + " for its " + frameError(second);
       case DRAINED -> "has drained";
       case SESSION_REFUSED -> "refuses a session, all places are taken";
       case MEMORY_FULL -> "refuses a write, its memory is full";
@@ -189,6 +191,14 @@ final class Tracer implements WorldObserver {
       case STRANGER -> "does not listen to a stranger that says it is node " + first;
       case PEER_OUTDATED -> "refuses node " + first + ", whose disk is an older copy";
     };
+  }
+
+  private static String frameError(long code) {
+    return Stream.of(FrameError.values())
+        .filter(error -> error.code() == code)
+        .map(ValueFormats::label)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Override

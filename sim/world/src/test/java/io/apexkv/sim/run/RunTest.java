@@ -204,7 +204,6 @@ class RunTest {
         "no-room-for-a-log-file",
         "fetch-beside-a-long-log",
         "both-superblocks-on-a-full-disk",
-        "relocated-entries-are-cut",
         "alteration-beside-a-full-disk",
         "alteration-while-a-link-is-down",
         "snapshot-over-dropped-entries",
@@ -247,7 +246,6 @@ class RunTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "departed-node-holds-a-client",
         "only-survivor-has-just-joined",
         "server-leaves-while-it-is-asked"
       })

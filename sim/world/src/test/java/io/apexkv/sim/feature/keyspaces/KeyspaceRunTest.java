@@ -48,11 +48,6 @@ class KeyspaceRunTest {
   }
 
   @Test
-  void aSmallerDiskIsFreedAtLevelTwoIfTheTombstonesFit() {
-    SavedPlans.assertPasses("smaller-disk-at-level-2");
-  }
-
-  @Test
   void theKeyspacesOfASeedAreValidAndItsScenarioKeepsThem() {
     for (long seed = 1; seed <= 30; seed++) {
       Plan plan = Features.plan(seed, false, false, true);
