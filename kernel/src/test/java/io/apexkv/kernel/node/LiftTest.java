@@ -107,6 +107,7 @@ final class LiftTest {
     cluster.electAll();
     for (MiniServer server : cluster.servers) {
       cluster.await(() -> hasSavedMap(server), "the lifted map");
+      cluster.await(() -> server.kernel.users().isSure(), "the users");
       assertNotEquals(0, server.kernel.map().identity().lineage());
       assertServesOnlyWhenLifted(server);
       assertEquals(List.of(), server.kernel.repairs().open());
