@@ -120,6 +120,18 @@ class ApexAutoConfigurationTest {
   }
 
   @Test
+  void aHeldLevelBelow4IsRefusedBeforeAnythingIsWritten() {
+    embedded()
+        .withPropertyValues("apexkv.embedded.hold-level=3")
+        .run(
+            context -> {
+              String failure = String.valueOf(context.getStartupFailure());
+              assertTrue(failure.contains("level"), failure);
+            });
+    assertEquals(0, directory.toFile().list().length);
+  }
+
+  @Test
   void aRemoteClusterNeedsNoOptionalLibrary() {
     try (ApexNode node = ApexNode.start(directory)) {
       runner

@@ -61,6 +61,7 @@ public final class AsEtcdCommand extends ApexCommand {
   public Integer call() throws IOException, InterruptedException {
     NodeCommand.shortenDnsCache();
     EtcdConfig config = new EtcdConfig(new EtcdFlags(arguments, System.getenv()));
+    NodeCommand.requireValidOptions(config.nodeArguments());
     NodeEndpoint.Settings endpoint = config.endpoint();
     ServerTls peerTls = config.peerTls();
     if (!config.flags().ignored().isEmpty()) {

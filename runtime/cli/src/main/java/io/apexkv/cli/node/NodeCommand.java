@@ -1,5 +1,7 @@
 package io.apexkv.cli.node;
 
+import java.io.Writer;
+import java.io.PrintWriter;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.Bootstrap;
@@ -230,6 +232,20 @@ public final class NodeCommand extends ApexCommand {
               "APEX_NODE_MEMORY"));
 
   private @Nullable EtcdMember asEtcd;
+
+  /** Refuses invalid options of a node, also in variables. It writes nothing. */
+  public static void requireValidOptions(List<String> arguments) {
+    NodeCommand command = new NodeCommand();
+    CommandLine line = new CommandLine(command);
+    line.setErr(new PrintWriter(Writer.nullWriter())); // the start itself warns
+    line.parseArgs(arguments.toArray(String[]::new));
+    NodeConfig config = NodeConfig.complete(line, System.getenv());
+    try {
+      command.options.requireValid();
+    } catch (UserMistake mistake) {
+      throw config.withSources(mistake);
+    }
+  }
 
   /** Runs a node with these arguments, as a member of a cluster that etcd's flags describe. */
   public static int runAsEtcd(List<String> arguments, EtcdMember member)

@@ -82,6 +82,16 @@ class EtcdMemberStartTest {
   }
 
   @Test
+  void aHeldLevelBelow4IsRefusedBeforeAnythingIsWritten() throws Exception {
+    EtcdProcess member = new EtcdProcess("member");
+    member.variables = List.of("APEX_NODE_HOLD_LEVEL=3");
+    SpawnedNode refused = member.start(member);
+    assertEquals(64, refused.awaitExit());
+    assertTrue(refused.errors().contains("APEX_NODE_HOLD_LEVEL"), refused.errors());
+    assertFalse(Files.exists(member.data));
+  }
+
+  @Test
   void aCopyIsRefusedBesideItsOriginalAndOtherwiseChangesOnlyItself() throws Exception {
     EtcdProcess live = new EtcdProcess("live");
     EtcdProcess copy = new EtcdProcess("copy");

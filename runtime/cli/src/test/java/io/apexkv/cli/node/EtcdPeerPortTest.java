@@ -1,5 +1,9 @@
 package io.apexkv.cli.node;
 
+import io.apexkv.cli.users.UserClient;
+import io.apexkv.kernel.users.EtcdNames;
+import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.etcd.link.ClusterLink;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,18 +30,20 @@ class EtcdPeerPortTest {
   @TempDir Path root;
 
   @Test
-  void anUpgradedClusterClosesItsPortWithOneCommandAndKeepsItsMembers() throws Exception {
+  void anOldUserTableClosesItsPortWithOneCommandAndKeepsItsMembers() throws Exception {
     try (EtcdDeployment cluster = new EtcdDeployment(root)) {
-      cluster.isOld = true;
       cluster.renew(1);
       Instance first = cluster.members.getFirst();
       cluster.start(first);
       cluster.put(first, "secret", "swordfish");
       cluster.call(first, "auth/user/add", "{'name':'root','password':'pw'}");
       cluster.call(first, "auth/user/grant", "{'user':'root','role':'root'}");
-      cluster.call(first, "auth/enable", "{}");
+      try (ClusterLink link = ClusterLink.await(List.of(first.address), "etcd")) {
+        // All that 'auth enable' of release 0.2.0 has stored.
+        RoleRow enabled = new RoleRow(EtcdNames.authEnabled(link.keyspace()), List.of());
+        new UserClient(List.of(first.address)).change(table -> table.with(enabled));
+      }
       Deployment.stop(cluster.members);
-      cluster.isOld = false;
       cluster.start(first);
       cluster.logIn("root", "pw");
       cluster.apex(GET).printed("swordfish");
