@@ -76,10 +76,11 @@
       <version>${shedlock.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- Maven Central has no test kit for the current ShedLock. This one runs on it. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-test-support</artifactId>
-      <version>${shedlock.version}</version>
+      <version>6.6.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
