@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.sim.cli.SimCommand;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class CampaignFolderTest {
 
@@ -53,6 +57,23 @@ class CampaignFolderTest {
   @Test
   void aStoredSummaryOpensWholeAlsoIfItsMarksAreGone() {
     assertEquals(FORMAT_1, SummaryFile.write(read(FORMAT_1)));
+  }
+
+  @Test
+  void aStoredCampaignIsReportedAlsoIfItsSwarmOptionsAreGone() throws IOException {
+    String variant = "options=level-2+level-3+upgrade-to-3";
+    Totals totals = read(FORMAT_1).totals();
+    totals.fail(new FailedSeed(-1, "held-level", "m", 0, 0, 0, 0, 0, "", "5 " + variant));
+    Path folder =
+        stored("old", new CampaignSummary(BUILD, List.of("--variant", variant), totals, 1));
+    StringWriter out = new StringWriter();
+    int exitCode =
+        new CommandLine(new SimCommand())
+            .setOut(new PrintWriter(out))
+            .execute("--merge", folder.toString(), "--html", top.resolve("page.html").toString());
+    assertEquals(1, exitCode);
+    assertTrue(out.toString().contains("2 seeds failed"), out::toString);
+    assertTrue(out.toString().contains(variant), out::toString);
   }
 
   @Test

@@ -8,8 +8,6 @@ import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /**
@@ -77,9 +75,6 @@ final class DiskLog {
    */
   private final long[] voidTo;
 
-  /** The groups whose first entries stand in a batch behind their later ones, or stood there. */
-  private final SortedSet<Integer> relocated = new TreeSet<>();
-
   private TruncationListener listener = (group, from, term) -> {};
 
   /** Batches that became durable before one that precedes them. */
@@ -120,11 +115,6 @@ final class DiskLog {
 
   LogChain of(int group) {
     return logs[group];
-  }
-
-  /** The groups that lose their first entries, and keep later ones, if the log loses its end. */
-  SortedSet<Integer> relocated() {
-    return relocated;
   }
 
   /** The replica whose log this disk has; 0 for none. */
@@ -335,7 +325,6 @@ final class DiskLog {
   private void cut(int group, long from, long termBefore) {
     if (from > logs[group].last() + 1) {
       begin(group, from - 1, termBefore); // it goes back behind the first segment
-      relocated.add(group);
     } else {
       truncate(group, Math.max(from, voidTo[group] + 1));
     }

@@ -16,7 +16,7 @@ final class LogsAtRisk {
 
   private final List<DiskLog> logs = new ArrayList<>();
 
-  /** The groups whose first entries were in damaged files: in a snapshot, parked or relocated. */
+  /** The groups whose first entries were in damaged files: in a snapshot, or parked. */
   private final SortedSet<Integer> groupsWithoutBase = new TreeSet<>();
 
   /** Whether the disk had corruption at the last inspection. */
@@ -31,11 +31,9 @@ final class LogsAtRisk {
     for (FileId file : damaged) {
       if (file.kind() == FileId.Kind.PARKED) {
         groupsWithoutBase.add((int) ParkedFileImage.group(file));
-      } else if (file.kind() == FileId.Kind.WAL) {
-        groupsWithoutBase.addAll(log.relocated());
       } else if (file.kind() == FileId.Kind.TABLE) {
         groupsWithoutBase.add((int) LsmImage.group(file));
-      } else if (file.kind() != FileId.Kind.SUPERBLOCK) {
+      } else if (file.kind() != FileId.Kind.SUPERBLOCK && file.kind() != FileId.Kind.WAL) {
         groupsWithoutBase.add((int) (file.id() >>> 8));
       }
     }

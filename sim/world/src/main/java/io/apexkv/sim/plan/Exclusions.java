@@ -51,13 +51,12 @@ public final class Exclusions {
   /** Removes from a generated plan whatever its features exclude. */
   public static Plan fit(Plan drawn) {
     // Moves end, copies become equal and replicas in doubt elect only if all servers are healed.
-    // A damaged node needs a healthy majority of the others. The level rises only with all servers.
+    // A damaged node needs a healthy majority of the others.
     boolean needsAll =
         drawn.changesCluster()
             || !drawn.keyspaces().isEmpty()
             || drawn.cluster().isUnsafe()
-            || drawn.enabled().contains(FaultKind.DAMAGE)
-            || drawn.enabled().contains(FaultKind.UPGRADE);
+            || drawn.enabled().contains(FaultKind.DAMAGE);
     Plan plan = needsAll ? drawn.withWholeCore() : drawn;
     // Like a sole voter, a quorum of one responds before it can learn that its disk is stale.
     boolean servesAlone = plan.keyspaces().stream().anyMatch(PlannedKeyspace::hasQuorumOfOne);

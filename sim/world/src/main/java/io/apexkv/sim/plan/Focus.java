@@ -69,10 +69,6 @@ final class Focus {
     return set(options, wanted, 20);
   }
 
-  Focus inPercent(int percent, SwarmOption... wanted) {
-    return set(options, wanted, percent);
-  }
-
   /** These options are drawn last, so a seed that gets none of them keeps its plan. */
   Focus alsoInPercent(int percent, SwarmOption... wanted) {
     return set(lastOptions, wanted, percent);

@@ -5,12 +5,22 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Strike;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Reads scenarios, line by line. */
 public final class ScenarioReader {
 
   private static final String FAULT = "fault";
   private static final String STRIKE = "strike";
+
+  /** A campaign ends the plan of each failure with this comment. */
+  private static final String STORED_BY_CAMPAIGN = "\n# build: ";
+
+  /**
+   * The lines of such a plan that set up a level below 4. Stored data opens, so they are skipped.
+   */
+  private static final Pattern OLD_LEVEL =
+      Pattern.compile("(?m)^(level [0-3]|fault upgrade (?!.* magnitude [45]\\b).*)$");
 
   private final String file;
   private final List<String> story = new ArrayList<>();
@@ -34,7 +44,8 @@ public final class ScenarioReader {
    * @throws ScenarioError if it is not understood
    */
   public static Scenario read(String file, String text) {
-    return new ScenarioReader(file).read(text);
+    boolean isStored = text.contains(STORED_BY_CAMPAIGN);
+    return new ScenarioReader(file).read(isStored ? OLD_LEVEL.matcher(text).replaceAll("") : text);
   }
 
   private Scenario read(String text) {

@@ -25,7 +25,7 @@ public interface Subject {
   /** The view of a group, from {@link #firstGroup}; valid until the next input. */
   ReplicaView replica(int group);
 
-  /** 0 once the node has a replica of the group that holds the map; until then 1. */
+  /** 0 for a kernel, whose group 0 holds the map; 1 for a subject without a map. */
   default int firstGroup() {
     return 1;
   }

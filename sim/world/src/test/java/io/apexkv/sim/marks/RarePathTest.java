@@ -24,7 +24,8 @@ class RarePathTest {
     List<String> labels = Features.MARKS.stream().map(Mark::label).toList();
     assertEquals(labels, labels.stream().distinct().toList());
     for (Trace event : Trace.values()) {
-      assertTrue(labels.contains(Mark.labelOf(event)), event::name);
+      // No plan has a program below level 4.
+      assertEquals(event != Trace.PEER_TOO_OLD, labels.contains(Mark.labelOf(event)), event::name);
     }
   }
 

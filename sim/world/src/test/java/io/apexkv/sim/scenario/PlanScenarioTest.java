@@ -1,6 +1,7 @@
 package io.apexkv.sim.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.Features;
@@ -38,6 +39,22 @@ class PlanScenarioTest {
     RunResult ofSeed = new Run(plan, KernelSubject.FACTORY, Set.of()).run();
     RunResult ofText = new Run(again, KernelSubject.FACTORY, Set.of()).run();
     assertEquals(ofSeed.traceHash(), ofText.traceHash());
+  }
+
+  @Test
+  void aFailureThatAnOldCampaignStoredRunsAtTheCurrentLevel() {
+    String story = "# Shrunk from seed 1.\n";
+    String old = "level 3\nfault upgrade on 1 from 1s until 2s magnitude 2\n";
+    String faults = "fault crash on 2 from 1s\nfault upgrade on 3 from 2s magnitude 5\n";
+    String build = "\n# build: 18f3eeaf46a23dff (commit 7ab976951523)\n";
+    assertEquals(read(story + faults), read(story + old + faults + build));
+    assertEquals(read(story + faults), read((story + old + faults + build).replace("\n", "\r\n")));
+    assertThrows(ScenarioError.class, () -> read(story + old + faults));
+  }
+
+  @Test
+  void aPlanMayNameTheCurrentLevel() {
+    assertEquals(read("# A plan.\n"), read("# A plan.\nlevel 4\n"));
   }
 
   @Test

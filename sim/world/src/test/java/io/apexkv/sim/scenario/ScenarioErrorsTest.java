@@ -134,7 +134,7 @@ class ScenarioErrorsTest {
             + " fetch-abandoned, hands-over, hand-over-failed, leader-disconnected, configuration,"
             + " replica-created, replica-dropped, map-changed, refounded, server-gone,"
             + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered,"
-            + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated,"
+            + " hints-delivered, copies-repaired, tombstones-forgotten, peer-too-old,"
             + " entries-parked,"
             + " writes-wait, long-outage, damage-found, damage-repaired, repair-stuck, scrubbed,"
             + " peer-lags, peer-too-slow, spilled, merged, peer-relayed",
