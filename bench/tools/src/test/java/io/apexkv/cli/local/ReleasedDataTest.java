@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.local.ReleasedArchive.ExpectedKey;
 import io.apexkv.cli.process.ClusterFiles;
@@ -18,6 +20,8 @@ import io.apexkv.client.Item;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.embedded.ApexNode;
+import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Clauses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 400, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
 class ReleasedDataTest {
 
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final HexFormat HEX = HexFormat.of();
   private static final String TRANSACTION_PREFIX = HEX.formatHex("txn:".getBytes(UTF_8));
 
@@ -74,7 +79,7 @@ class ReleasedDataTest {
 
   static List<String> archives() throws IOException {
     List<String> names = ReleasedArchive.names();
-    assertTrue(names.size() >= 16, () -> "an archive is gone: " + names);
+    assertTrue(names.size() >= 27, () -> "an archive is gone: " + names);
     return names;
   }
 
@@ -125,7 +130,11 @@ class ReleasedDataTest {
     }
   }
 
-  private void requireKeys(List<String> addresses, List<ExpectedKey> expected) {
+  private void requireKeys(List<String> addresses, List<ExpectedKey> expected)
+      throws IOException, InterruptedException {
+    for (String address : addresses) {
+      requireLevelAndIdentity(address);
+    }
     try (ApexClient client = connect(addresses)) {
       List<ExpectedKey> linearizable = new ArrayList<>();
       for (ExpectedKey key : expected) {
@@ -138,6 +147,20 @@ class ReleasedDataTest {
       requireItems(client, linearizable);
       requireNoOtherKeys(client, linearizable);
       requireLeases(client, linearizable);
+    }
+  }
+
+  /** Group 0's first leader writes both, and the other nodes apply that map a moment later. */
+  private static void requireLevelAndIdentity(String address)
+      throws IOException, InterruptedException {
+    try (NodeConnection node = NodeDialer.PLAIN.connection(address, TIMEOUT)) {
+      Instant end = Instant.now().plus(TIMEOUT);
+      ClusterMap map = node.map().map();
+      while (map.level() != Compatibility.PROGRAM_LEVEL || map.incarnation() == 0) {
+        assertTrue(Instant.now().isBefore(end), address + " has the map " + map);
+        Thread.sleep(100);
+        map = node.map().map();
+      }
     }
   }
 
@@ -164,7 +187,7 @@ class ReleasedDataTest {
   }
 
   private static ApexClient connect(List<String> addresses) {
-    return ApexClient.builder(String.join(",", addresses)).timeout(Duration.ofMinutes(2)).build();
+    return ApexClient.builder(String.join(",", addresses)).timeout(TIMEOUT).build();
   }
 
   private void requireAnswers(Function<List<String>, ApexRun> program) throws IOException {
@@ -196,7 +219,8 @@ class ReleasedDataTest {
     PortList ports = Ports.someFree(Files.exists(local()) || isLevelTwo ? 3 : 1);
     if (Files.exists(local())) {
       // Not by --ports: 'up' refuses that once a node has joined, also if it has left again.
-      Path settings = new ClusterFiles(local()).cluster();
+      ClusterFiles files = new ClusterFiles(local());
+      Path settings = (Files.exists(files.migrated().root()) ? files.migrated() : files).cluster();
       Files.writeString(
           settings, Files.readString(settings).replaceAll("(?m)^ports=.*", "ports=" + ports));
     } else if (Files.exists(directory.resolve("export"))) {

@@ -29,11 +29,20 @@ final class MixedCluster implements AutoCloseable {
   /** So small that a few seconds of writes make snapshots. */
   static final int LOG_BUDGET_BYTES = 24 << 20;
 
+  /** A level at which the released program can run, and the present one can't. */
+  static final int OLD_LEVEL = 2;
+
   enum Program {
     RELEASED,
+    /** The released program, held at {@link #OLD_LEVEL}. */
+    OLD,
     /** The present program with {@code --hold-level}. */
     HELD,
-    PRESENT
+    PRESENT;
+
+    boolean isReleased() {
+      return this == RELEASED || this == OLD;
+    }
   }
 
   private record Started(Program program, Process process, Path output) {}
@@ -98,8 +107,12 @@ final class MixedCluster implements AutoCloseable {
         "node --id %d --port %d --peers %s --data-dir data-%d --log-budget %d"
                 .formatted(node, ports.get(node - 1), peers, node, LOG_BUDGET_BYTES)
             + " --http off --segment-bytes 3m --memory 256m --election-timeout 1000"
-            + (releasedLevel >= 2 ? " --spill-at 256k" : "") // both programs write tables
-            + (program == Program.HELD ? " --hold-level " + releasedLevel : "");
+            + " --spill-at 256k" // both programs write tables
+            + switch (program) {
+              case OLD -> " --hold-level " + OLD_LEVEL;
+              case HELD -> " --hold-level " + releasedLevel;
+              case RELEASED, PRESENT -> "";
+            };
     running.put(node, spawn(program, "node-" + node, command));
   }
 
@@ -108,8 +121,7 @@ final class MixedCluster implements AutoCloseable {
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
     words.addAll(List.of("-XX:MaxDirectMemorySize=1g", "--enable-native-access=ALL-UNNAMED"));
-    if (program
-        == Program.RELEASED) { // as its launcher does; without the cache it only starts later
+    if (program.isReleased()) { // as its launcher does; without the cache it only starts later
       Path cache = releasedApp.resolve(command.startsWith("node") ? "node.aot" : "commands.aot");
       words.addAll(List.of("-XX:AOTCache=" + cache, "-cp", releasedClassPath));
     } else {

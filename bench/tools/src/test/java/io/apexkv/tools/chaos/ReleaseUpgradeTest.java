@@ -4,6 +4,7 @@ import static io.apexkv.cli.ApexRun.apex;
 import static io.apexkv.tools.chaos.MixedCluster.GROUPS;
 import static io.apexkv.tools.chaos.MixedCluster.LOG_BUDGET_BYTES;
 import static io.apexkv.tools.chaos.MixedCluster.NODES;
+import static io.apexkv.tools.chaos.MixedCluster.OLD_LEVEL;
 import static io.apexkv.tools.chaos.UpgradeLoad.KEYSPACE;
 import static io.apexkv.tools.chaos.UpgradeLoad.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,10 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The rolling upgrade of {@code docs/guides/upgrading.md}, with real processes and under load:
- * there, back, and there again. After a failure, the directory with all logs and the history stays.
+ * The upgrades of {@code docs/guides/upgrading.md}, with real processes and under load. After a
+ * failure, the directory with all logs and the history stays.
  *
  * <p>The property {@code apex.upgradeFrom} is the folder that {@code .ci/released} prints, and
  * {@code apex.upgradeLevel} is the level of that release.
@@ -52,6 +55,9 @@ class ReleaseUpgradeTest {
   /** Of each kind, in each state of the cluster. */
   private static final int MIN_REQUESTS = 100;
 
+  /** Several election timeouts, in which old and new nodes can disturb each other. */
+  private static final int CONTACT_MILLIS = 5000;
+
   private static final String FILLER = "x".repeat(256 << 10);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -59,13 +65,28 @@ class ReleaseUpgradeTest {
 
   @Test
   void noRequestFailsOnTheWayThereAndBackAndThereAgain() throws Exception {
+    upgrade(Program.RELEASED, Steps::rollThereAndBackAndThereAgain);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void oldNodesThatAreLeftRunningDoNoHarm(int oldNodes) throws Exception {
+    upgrade(Program.OLD, steps -> steps.restartAllBut(oldNodes));
+  }
+
+  private interface Procedure {
+    void run(Steps steps) throws Exception;
+  }
+
+  private void upgrade(Program founder, Procedure procedure) throws Exception {
     Path released = Path.of(System.getProperty("apex.upgradeFrom")).toAbsolutePath();
     Path history = directory.resolve("history.jsonl");
     System.out.println("logs and history of the upgrade: " + directory);
     try (MixedCluster cluster = new MixedCluster(directory, released, RELEASED_LEVEL)) {
-      found(cluster);
+      found(cluster, founder);
       try (UpgradeLoad load = new UpgradeLoad(cluster.addresses(), history)) {
-        new Steps(cluster, load).run();
+        procedure.run(new Steps(cluster, load));
         load.endAndReadAll();
         System.out.println(load);
       }
@@ -78,11 +99,11 @@ class ReleaseUpgradeTest {
   }
 
   /** Only the released program writes anything here. */
-  private static void found(MixedCluster cluster) throws Exception {
+  private static void found(MixedCluster cluster, Program founder) throws Exception {
     String format = "format --cluster 5eed --id %d --groups %d data-%1$d";
     cluster.runReleased(NODES.stream().map(node -> format.formatted(node, GROUPS)).toList());
     for (int node : NODES) {
-      cluster.start(node, Program.RELEASED);
+      cluster.start(node, founder);
     }
     await("a healthy cluster", cluster, () -> isHealthy(cluster));
     String create = "keyspace create %s --kind quorum --grace 1s --servers %s";
@@ -91,16 +112,46 @@ class ReleaseUpgradeTest {
 
   private record Steps(MixedCluster cluster, UpgradeLoad load) {
 
-    void run() throws Exception {
+    /** The old nodes have the highest ids. They serve while they are a majority. */
+    void restartAllBut(int oldNodes) throws Exception {
+      List<Integer> restarted = NODES.subList(0, NODES.size() - oldNodes);
+      List<Integer> old = NODES.subList(restarted.size(), NODES.size());
+      awaitRequests();
+      awaitSnapshots();
+      assertLevel(OLD_LEVEL);
+
+      load.expectOutages();
+      for (int node : restarted) {
+        cluster.stop(node);
+      }
+      for (int node : restarted) {
+        cluster.start(node, Program.PRESENT);
+      }
+      for (int node : old) {
+        for (int other : NODES.subList(0, node - 1)) {
+          until("node " + other + " to recover", () -> cluster.output(other).contains("RECOVERED"));
+        }
+        Thread.sleep(CONTACT_MILLIS);
+        awaitRequests();
+        assertEquals(OLD_LEVEL, map(node).map().level(), "the level on node " + node);
+        cluster.stop(node);
+        cluster.runReleased(List.of("verify data-" + node));
+        cluster.start(node, Program.PRESENT);
+      }
+
+      until("a healthy cluster", () -> isHealthy(cluster));
+      awaitPresentLevel();
+      cluster.stop(1); // now each majority needs node 3, which was upgraded last
+      awaitRequests();
+      start(1, Program.PRESENT);
+      stop(3);
+    }
+
+    void rollThereAndBackAndThereAgain() throws Exception {
       awaitRequests();
       roll(Program.HELD);
       awaitSnapshots();
       assertLevel(RELEASED_LEVEL);
-      if (RELEASED_LEVEL == 0) {
-        until(
-            "export to name the level",
-            () -> apex("export", "--servers", cluster.address(1)).err().contains("at level 0"));
-      }
 
       roll(Program.RELEASED);
       assertLevel(RELEASED_LEVEL);
@@ -110,13 +161,9 @@ class ReleaseUpgradeTest {
         stop(node);
         start(node, Program.PRESENT);
       }
-      int level = map(1).programLevel();
-      assertEquals(Compatibility.PROGRAM_LEVEL, level);
-      for (int node : NODES) {
-        until("level " + level + " on node " + node, () -> map(node).map().level() == level);
-      }
+      awaitPresentLevel();
 
-      if (level > RELEASED_LEVEL) {
+      if (Compatibility.PROGRAM_LEVEL > RELEASED_LEVEL) {
         theReleasedProgramHalts();
       } else { // the level is frozen, so the release still reads all that was written
         awaitSnapshots();
@@ -124,6 +171,14 @@ class ReleaseUpgradeTest {
         start(2, Program.RELEASED);
       }
       stop(3); // now each majority needs node 2
+    }
+
+    private void awaitPresentLevel() throws Exception {
+      int level = map(1).programLevel();
+      assertEquals(Compatibility.PROGRAM_LEVEL, level);
+      for (int node : NODES) {
+        until("level " + level + " on node " + node, () -> map(node).map().level() == level);
+      }
     }
 
     /** The first node gets snapshots from the other program, and then leads it. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apexkv.checker.history.ByteString;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexException;
 import io.apexkv.client.QuorumKeyspace;
 import io.apexkv.client.UnknownOutcomeException;
 import io.apexkv.client.core.KeyValue;
@@ -50,6 +51,7 @@ final class UpgradeLoad implements AutoCloseable {
   /** Odd while a node of the released program ends. */
   private final AtomicLong releasedEnds = new AtomicLong();
 
+  private volatile boolean hasOutages;
   private volatile boolean isOver;
 
   UpgradeLoad(List<String> addresses, Path history) throws IOException {
@@ -91,16 +93,39 @@ final class UpgradeLoad implements AutoCloseable {
       String key = name + "-" + round / 2;
       String value = "round " + round;
       if (round % 10 == 9) {
-        write(() -> keyspace.delete(key));
+        request(() -> write(() -> keyspace.delete(key)));
         quorumValues.remove(key);
       } else {
-        write(() -> keyspace.put(key, value));
+        request(() -> write(() -> keyspace.put(key, value)));
         quorumValues.put(key, value);
       }
-      assertEquals(Optional.ofNullable(quorumValues.get(key)), keyspace.get(key), key);
+      Optional<String> expected = Optional.ofNullable(quorumValues.get(key));
+      request(() -> assertEquals(expected, keyspace.get(key), key));
       quorumRequests.addAndGet(2);
     }
     return null;
+  }
+
+  /**
+   * A quorum request fails if its node reaches too few replicas. A wrong answer is never excused.
+   */
+  private void request(Runnable request) throws InterruptedException {
+    while (true) {
+      try {
+        request.run();
+        return;
+      } catch (ApexException failed) {
+        if (!hasOutages) {
+          throw failed;
+        }
+        Thread.sleep(100);
+      }
+    }
+  }
+
+  /** From now on, a quorum request that fails is repeated. */
+  void expectOutages() {
+    hasOutages = true;
   }
 
   /**
