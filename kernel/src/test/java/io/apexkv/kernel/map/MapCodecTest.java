@@ -88,7 +88,8 @@ class MapCodecTest {
     ClusterMap map = ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 1);
     assertEquals(
         "01 01 ffff03 0403e0a712 0b 0a0103613a310096010000 12 080002050100020501 080002050100020501"
-            .replace(" ", ""),
+                .replace(" ", "")
+            + "04",
         HexFormat.of().formatHex(MapCodec.encode(map).array()));
     assertEquals(
         List.of(1, 2, 3, 4, 5, 6, 10, 5, 11),
@@ -106,7 +107,7 @@ class MapCodecTest {
         ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 0),
         mapOf(
             "01 01 ffff03 0803e0a71200000077 0d 0c0103613a3100960100000077 0a 09000205010002050177"
-                + " 00 0100 0400000077 03000077 0177"));
+                + " 04 0100 0400000077 03000077 0177"));
     assertNull(MapCodec.decodeChange(ByteBuffer.wrap(new byte[] {2, 4, 0}), 0, 3));
   }
 
@@ -134,7 +135,7 @@ class MapCodecTest {
 
   @Test
   void bytesThatAreCutOffAreMalformed() {
-    ByteBuffer map = MapCodec.encode(moving());
+    ByteBuffer map = MapCodec.encode(moving().withLevel(0)); // it has no optional field
     for (int length = -1; length < map.capacity(); length++) {
       assertNull(MapCodec.decodeMap(map, 0, length));
     }

@@ -55,7 +55,7 @@ final class BackupRequestsTest {
   }
 
   private static ByteBuffer askToSave(MiniClient by, long index) {
-    by.send(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(index));
+    by.send(ClientCommand.SAVE_SNAPSHOT, MiniClient.saving(1, index));
     return by.frame();
   }
 
@@ -188,9 +188,10 @@ final class BackupRequestsTest {
     expect("MALFORMED", ClientCommand.READ_INDEX, new Payload());
     expect("WRONG_GROUP", ClientCommand.READ_INDEX, new Payload().u64(0));
     expect("MALFORMED", ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1));
-    expect("MALFORMED", ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(0));
-    expect("WRONG_GROUP", ClientCommand.SAVE_SNAPSHOT, new Payload().u64(-1).u64(1));
-    expect("BUSY", ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(Long.MAX_VALUE));
+    expect("MALFORMED", ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(1));
+    expect("MALFORMED", ClientCommand.SAVE_SNAPSHOT, MiniClient.saving(1, 0));
+    expect("WRONG_GROUP", ClientCommand.SAVE_SNAPSHOT, MiniClient.saving(-1, 1));
+    expect("BUSY", ClientCommand.SAVE_SNAPSHOT, MiniClient.saving(1, Long.MAX_VALUE));
     expect("MALFORMED", fetch, new Payload());
     expect("MALFORMED", fetch, piece(1, sequence, 1));
     expect("MALFORMED", fetch, piece(1, sequence, -BLOCK_PAYLOAD));

@@ -181,10 +181,5 @@ final class ConsistentCutTest {
         "MALFORMED", backup.ask(ClientCommand.PAUSE_WRITES, new Payload().u64(1_001)));
     MiniClient.assertBegins(
         "WRONG_GROUP", backup.ask(ClientCommand.CAPTURE_CHANGES, new Payload().u64(0).u64(0)));
-    MiniCluster old = new MiniCluster(1, 1);
-    MiniClient.assertBegins(
-        "UNSUPPORTED",
-        MiniClient.ordered(old, old.elect(1), 1)
-            .ask(ClientCommand.PAUSE_WRITES, new Payload().u64(1)));
   }
 }

@@ -183,7 +183,7 @@ final class ExpiryTest extends OneGroupFixture {
   void aWallClockThatJumpsEndsNoKey() {
     run("PUT a 1 #1000");
     cluster.wallAheadMillis += 3_600_000;
-    cluster.run(850);
+    cluster.run(950);
     assertEquals("1", client.read("a"));
     cluster.run(100);
     assertEquals("NOT_FOUND", client.read("a"));

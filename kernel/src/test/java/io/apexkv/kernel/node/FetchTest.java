@@ -117,12 +117,14 @@ final class FetchTest {
   }
 
   @Test
-  void aLogWhoseBeginningIsInNoSnapshotIsDamage() {
+  void aLogWhoseBeginningIsInNoSnapshotGetsItsStateFromAPeer() {
     lag();
     leader.files.keySet().removeIf(file -> file.kind() == FileId.Kind.SNAPSHOT);
     cluster.restart(leader);
-    cluster.await(() -> !leader.halted.isEmpty(), "the end of the node");
-    assertTrue(leader.halted.contains("no snapshot of what was before"), leader.halted);
+    cluster.await(() -> leader.traced("DAMAGE_REPAIRED 1") == 1, "the repair");
+    assertEquals(1, leader.traced("SNAPSHOT_FETCHED 1"));
+    cluster.assertEqualReplicas(1);
+    cluster.assertNobodyHalted();
   }
 
   @Test

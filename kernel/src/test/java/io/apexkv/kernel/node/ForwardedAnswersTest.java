@@ -110,6 +110,7 @@ final class ForwardedAnswersTest {
     client.write("k", VALUE);
     MiniServer[] followers = {follower, cluster.server(6 - leader.node - follower.node)};
     MiniClient[] clients = {client, MiniClient.ordered(cluster, followers[1], 1)};
+    List.of(followers).forEach(each -> each.traces.clear());
     for (int round = 0; round < 1000; round++) {
       for (MiniClient each : clients) {
         each.get("k");

@@ -87,7 +87,7 @@ final class LongTransactionsTest {
     MiniClient backup = new MiniClient(cluster, server, 3);
     cluster.await(
         () -> {
-          backup.send(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(index));
+          backup.send(ClientCommand.SAVE_SNAPSHOT, MiniClient.saving(1, index));
           return ClientFrame.command(backup.frame(), 0) == ClientAnswer.SNAPSHOT;
         },
         "it saves");

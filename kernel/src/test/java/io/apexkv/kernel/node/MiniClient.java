@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -81,6 +82,11 @@ final class MiniClient {
   /** What begins a COMMAND: its operation follows. */
   static Payload head(long group, long session, long number, long lowest) {
     return new Payload().u64(group).u64(session).u64(number).u64(lowest);
+  }
+
+  /** The payload of SAVE_SNAPSHOT, as {@code apex backup} sends it. */
+  static Payload saving(long group, long index) {
+    return new Payload().u64(group).u64(index).u64(SnapshotOffer.POINT_IN_TIME);
   }
 
   int send(int command) {

@@ -12,6 +12,7 @@ import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.kit.OldDirectories;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.DigestingEngines;
@@ -195,8 +196,7 @@ final class MiniCluster {
       return;
     }
     List<HandshakeClaim> claims = List.of(server(one).kernel.claim(), server(other).kernel.claim());
-    boolean areMade = !server(one).isRelease && !server(other).isRelease;
-    boolean connects = !areMade || claims.get(0).rejectionReason(claims.get(1)).isEmpty();
+    boolean connects = claims.get(0).rejectionReason(claims.get(1)).isEmpty();
     if (connects) {
       turn(one, other);
     }
@@ -206,9 +206,7 @@ final class MiniCluster {
         kernel.peerUp(now, peer.node(), peer.bootId());
         kernel.sendSpace(now, peer.node(), CREDIT);
       }
-      if (areMade) {
-        kernel.greeted(now, peer);
-      }
+      kernel.greeted(now, peer);
     }
   }
 
@@ -219,6 +217,16 @@ final class MiniCluster {
       server(one).kernel.peerDown(now, other);
       server(other).kernel.peerDown(now, one);
     }
+  }
+
+  /** Renews a server's connections. Its peers then need not wait for a POSITION that was lost. */
+  void reconnect(MiniServer server) {
+    for (MiniServer peer : servers) {
+      if (peer != server) {
+        disconnect(server.node, peer.node);
+      }
+    }
+    connectAll();
   }
 
   private void turn(int one, int other) {
@@ -260,6 +268,17 @@ final class MiniCluster {
       server.boot();
     }
     connectAll();
+  }
+
+  /** Restarts all servers on {@link OldDirectories}, some time after those were written. */
+  void bootOn(String archive) {
+    for (MiniServer server : servers) {
+      server.files.clear();
+      server.files.putAll(OldDirectories.files(archive, server.node));
+      server.seed += 100;
+    }
+    now += 10_000 * MILLI;
+    restartAll();
   }
 
   /** Restarts one server after the other, so that a changed configuration takes effect. */

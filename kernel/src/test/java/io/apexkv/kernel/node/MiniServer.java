@@ -93,9 +93,6 @@ final class MiniServer extends BareHost {
   /** Of the program that the next boot starts. */
   int level = Compatibility.PROGRAM_LEVEL;
 
-  /** While set, its handshakes are those of a release: neither side makes a claim. */
-  boolean isRelease;
-
   /** Of the next boot. */
   Compatibility compatibility = Compatibility.DEFAULT;
 
@@ -128,13 +125,18 @@ final class MiniServer extends BareHost {
     return cluster.wallMillis() + wallAheadMillis;
   }
 
-  /** Equal on all servers that have applied the same entries of a group. */
   long keys(long group) {
     return engines.engine(group).size();
   }
 
+  /** Of a group's keys and values, without its sessions and its log time. */
+  long keyDigest(int group) {
+    return engines.digest(group);
+  }
+
+  /** Equal on all servers that have applied the same entries of a group. */
   long digest(int group) {
-    return 31 * engines.digest(group) + kernel.sessionDigest(group);
+    return 31 * keyDigest(group) + kernel.sessionDigest(group);
   }
 
   /** Delivers the completions of everything that was done before this step. */

@@ -58,7 +58,7 @@ class OldDiskTest {
     restartWith(other, old);
     cluster.await(() -> !other.halted.isEmpty(), "it halts");
     assertTrue(other.halted.contains(" has heard its boot 2, but"), other.halted);
-    assertTrue(other.halted.contains(" this is another boot 2. "), other.halted);
+    assertTrue(other.halted.contains(" this copy had another boot 2. "), other.halted);
   }
 
   @Test
@@ -160,9 +160,10 @@ class OldDiskTest {
     other.kernel.admin(cluster.now, AdminOrder.DRAIN);
     cluster.await(() -> other.traced("DRAINED") == 1, "it has ended its log");
     other.files.put(log, before);
-    other.boot();
-    cluster.await(() -> !other.halted.isEmpty(), "it halts");
-    assertTrue(
-        other.halted.matches("DAMAGE: log file 1, .*: the log ends with batch .*"), other.halted);
+    cluster.restart(other);
+    cluster.await(() -> other.traced("DAMAGE_REPAIRED") > 0, "its peers repair it");
+    assertTrue(other.traced("DAMAGE_FOUND") > 0 && other.traced("IN_DOUBT 1") > 0);
+    cluster.assertEqualReplicas(1);
+    cluster.assertNobodyHalted();
   }
 }

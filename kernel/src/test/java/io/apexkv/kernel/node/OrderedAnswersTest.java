@@ -223,6 +223,7 @@ final class OrderedAnswersTest {
 
   @Test
   void aConnectionThatClosesLeavesNothing() {
+    cluster.run(500); // the founding has ended
     hold();
     int available = server.config.memory().available();
     client.put(keys[0], "1");

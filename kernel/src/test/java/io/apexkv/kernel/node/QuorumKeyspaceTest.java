@@ -184,7 +184,7 @@ class QuorumKeyspaceTest {
     for (int i = 0; i < 3000; i++) { // three times the log's budget
       assertBegins("-", carts.put(leader.node, "key" + i % 50, large));
     }
-    assertTrue(follower.traced("ENTRIES_RELOCATED 1 " + lastIndex + " 1") > 1);
+    assertTrue(follower.traced("ENTRIES_PARKED 1") > 0);
 
     cluster.kill(leader);
     cluster.restart(follower);

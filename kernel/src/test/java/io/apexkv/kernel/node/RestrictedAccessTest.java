@@ -99,8 +99,7 @@ final class RestrictedAccessTest {
     MiniServer follower = three.follower(0);
     follower.superblockHangs = true;
     changeAsServer(three, REOPENED, 4);
-    three.run(20);
-    assertEquals(REOPENED, follower.kernel.users().table());
+    three.await(() -> REOPENED.equals(follower.kernel.users().table()), "the open table");
     three.kill(follower);
     follower.superblockHangs = false;
     assertTrue(StrangerTest.superblock(follower).has(Superblock.ACCESS_RESTRICTED));

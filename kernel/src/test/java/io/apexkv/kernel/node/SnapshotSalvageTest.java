@@ -34,6 +34,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,12 +78,28 @@ final class SnapshotSalvageTest {
   private void fill(String prefix, int keys) {
     MiniClient client = operator.client(leader().node);
     for (int i = 0; i < keys; i++) {
-      String value =
-          prefix + i + (prefix.equals("key") ? "@" + writes++ : "") + FORGED_ITEM.repeat(35);
-      client.write(prefix + i, value);
-      model.put(prefix + i, value);
+      client.write(prefix + i, nextValue(prefix, i));
     }
     cluster.run(50);
+  }
+
+  private String nextValue(String prefix, int i) {
+    String value =
+        prefix + i + (prefix.equals("key") ? "@" + writes++ : "") + FORGED_ITEM.repeat(35);
+    model.put(prefix + i, value);
+    return value;
+  }
+
+  /** Starts on a snapshot of level 2, which has neither boundaries nor a key filter. */
+  private void startOnOldSnapshot(boolean hasTables) {
+    start(1, hasTables);
+    cluster.bootOn(hasTables ? "tables-and-snapshot-without-parity" : "snapshot-without-parity");
+    cluster.electAll();
+    IntStream.range(0, KEYS).forEach(i -> nextValue("key", i));
+    if (hasTables) {
+      IntStream.range(0, 30).forEach(i -> nextValue("key", i));
+      model.put("key77", "NOT_FOUND");
+    }
   }
 
   /** Writes until the memtable has just been flushed. */
@@ -102,8 +119,11 @@ final class SnapshotSalvageTest {
 
   /** Saves a snapshot without parity or an older one, and zeroes a block of it. */
   private void corrupt(int node, ToIntFunction<String> offset) {
-    MiniServer server = cluster.server(node);
-    LostStateTest.save(cluster, server, 1);
+    LostStateTest.save(cluster, cluster.server(node), 1);
+    corruptNewest(cluster.server(node), offset);
+  }
+
+  private void corruptNewest(MiniServer server, ToIntFunction<String> offset) {
     SnapshotFiles files = server.kernel.snapshots().files();
     server.files.remove(files.next(1));
     byte[] bytes = Objects.requireNonNull(server.files.get(files.newestFile(1)));
@@ -230,9 +250,31 @@ final class SnapshotSalvageTest {
     assertTrue(lostKeys().size() <= 5);
   }
 
+  private void loseShadowingItemsOfOldSnapshot() {
+    startOnOldSnapshot(true);
+    corruptNewest(cluster.server(1), file -> file.lastIndexOf("key77"));
+  }
+
   @Test
-  void olderValuesAndDeletedKeysReturnAndNoReadableKeyIsRemoved() {
-    loseShadowingItems();
+  void withoutAKeyFilterOnlyTheReadableItemsStay() {
+    loseShadowingItemsOfOldSnapshot();
+    refound(GroupReport.INCOMPLETE);
+    SalvageCounts counts = counts();
+    int lost = lostKeys().size();
+    assertEquals(items(), counts.keptKeys());
+    assertTrue(counts.removedKeys() > KEYS / 3, counts::toString);
+    assertTrue(lost > KEYS / 2 && items() > 0, lost + " lost");
+  }
+
+  /** An old snapshot has no key filter, so any key may have been in its lost part. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void olderValuesAndDeletedKeysReturnAndNoReadableKeyIsRemoved(boolean isOld) {
+    if (isOld) {
+      loseShadowingItemsOfOldSnapshot();
+    } else {
+      loseShadowingItems();
+    }
     SalvageCounts counts = refoundKeepingOlderValues();
     for (int i = 0; i < 100; i++) {
       MiniClient.assertBegins("key" + i + "@", operator.client(1).read("key" + i));
@@ -842,10 +884,24 @@ final class SnapshotSalvageTest {
   }
 
   @Test
-  void withoutAnyHeaderAllFilesStayForTheCheckpoint() {
-    start(1, true);
-    fill("key", KEYS);
-    corrupt(1, _ -> 0);
+  void aSnapshotWithoutBoundariesIsAnnouncedAsIncompleteAndEndsAtTheCorruption() {
+    startOnOldSnapshot(false);
+    corruptNewest(cluster.server(1), file -> file.length() / 2);
+    refound(GroupReport.INCOMPLETE);
+    assertEquals(KEYS / 2.0, lostKeys().size(), 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutAnyHeaderAllFilesStayForTheCheckpoint(boolean isOld) {
+    if (isOld) {
+      startOnOldSnapshot(true);
+      corruptNewest(cluster.server(1), _ -> 0);
+    } else {
+      start(1, true);
+      fill("key", KEYS);
+      corrupt(1, _ -> 0);
+    }
     Map<FileId, byte[]> before = cluster.server(1).copyOfFiles();
     before
         .keySet()

@@ -176,29 +176,6 @@ class StrangerTest {
   }
 
   @Test
-  void aStrangerOfAReleaseMarksNothingAndIsForgotten() {
-    MiniCluster cluster = founded(1, 3);
-    Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
-    cluster.server(3).isRelease = true;
-    start(cluster, 3, stranger());
-    assertEquals(1, cluster.server(1).traced("STRANGER 0 3"));
-    assertServes(cluster);
-    start(cluster, 3, real);
-    assertServes(cluster);
-    cluster.assertEqualReplicas(1);
-  }
-
-  @Test
-  void aReleaseThatStillRunsIsBelieved() {
-    MiniCluster cluster = founded(1, 3);
-    Map<FileId, byte[]> old = cluster.server(3).copyOfFiles();
-    cluster.server(3).isRelease = true;
-    start(cluster, 3, old);
-    start(cluster, 3, old);
-    assertTrue(superblock(cluster.server(3)).has(Superblock.REFUSED));
-  }
-
-  @Test
   void aNewlyFormattedDirectoryNeverGetsIn() {
     MiniCluster cluster = founded(1, 3);
     MiniServer third = cluster.server(3);

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.node;
 
-import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
 
 /** Snapshots of group 1 at a moment that a test chooses. */
@@ -13,7 +12,7 @@ final class TestSnapshots {
     server.snapshotsHeld = true;
     long index = server.kernel.view(1).appliedIndex();
     for (int i = 0; i < 2; i++) { // the first request only makes the file
-      client.send(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(index));
+      client.send(ClientCommand.SAVE_SNAPSHOT, MiniClient.saving(1, index));
       client.frame();
       cluster.run(25);
     }

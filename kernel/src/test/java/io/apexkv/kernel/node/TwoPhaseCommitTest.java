@@ -36,10 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Cross-partition transactions, with separate and with fused steps. In their text, $2 stands for a
- * key of group 2.
- */
+/** Cross-partition transactions. In their text, $2 stands for a key of group 2. */
 final class TwoPhaseCommitTest {
 
   private static final Pattern KEY = Pattern.compile("\\$(\\d)");
@@ -68,6 +65,11 @@ final class TwoPhaseCommitTest {
     MiniClient client = operator.client(server.node);
     MiniTransaction.send(client, keys(text));
     return client;
+  }
+
+  /** Two puts. A comparison that fails at the coordinator keeps it from fusing its steps. */
+  private static String putsDecidedBy(int entries) {
+    return (entries == 1 ? "" : "PRESENT $1; GET $1; ELSE; ") + "PUT $1 a; PUT $2 b";
   }
 
   /** Leaves group 1 without a quorum, after a transaction has locked its key of group 2. */
@@ -372,15 +374,17 @@ final class TwoPhaseCommitTest {
     assertOnlyKeysAreLeft(2);
   }
 
-  @Test
-  void aBlockedKeyNamesItsCoordinator() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aBlockedKeyNamesItsCoordinator(int entriesToDecide) {
     MiniServer participant = cluster.elect(2);
     MiniServer coordinator = cluster.elect(1);
     long first = coordinator.kernel.view(1).lastIndex();
-    send(coordinator, "PUT $1 a; PUT $2 b");
+    send(coordinator, putsDecidedBy(entriesToDecide));
     cluster.fate =
         (_, _, frame) ->
-            PeerFrame.group(frame, 0) == 1 && coordinator.kernel.view(1).lastIndex() >= first + 1
+            PeerFrame.group(frame, 0) == 1
+                    && coordinator.kernel.view(1).lastIndex() >= first + entriesToDecide
                 ? 0
                 : 1;
     cluster.run(3000);
@@ -420,11 +424,12 @@ final class TwoPhaseCommitTest {
     assertEquals(new TxnReport(2, 1, List.of()), report(coordinator));
   }
 
-  @Test
-  void keepsItsIntentsWhileTheDecisionIsInDoubt() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void keepsItsIntentsWhileTheDecisionIsInDoubt(int entriesToDecide) {
     MiniServer coordinator = cluster.elect(1);
-    long decideIndex = coordinator.kernel.view(1).lastIndex() + 1;
-    MiniClient client = send(coordinator, "PUT $1 a; PUT $2 b");
+    long decideIndex = coordinator.kernel.view(1).lastIndex() + entriesToDecide;
+    MiniClient client = send(coordinator, putsDecidedBy(entriesToDecide));
     // The followers store DECIDE, but the leader does not learn of that.
     cluster.fate =
         (_, _, frame) ->

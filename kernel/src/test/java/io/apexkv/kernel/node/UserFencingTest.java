@@ -143,6 +143,7 @@ final class UserFencingTest {
     assertEquals(LOADING, read(ClientFrame.FLAG_STALE));
 
     cluster.healAll();
+    cluster.reconnect(away);
     cluster.run(1_000);
     assertBegins("REFUSED", anonymous().read("k"));
     assertEquals(0, StrangerTest.superblock(away).logNotes().fenceIndex());
@@ -187,6 +188,7 @@ final class UserFencingTest {
     cluster.run(100);
     assertNotNull(away.kernel.users().table());
     dropGroupZeroTo(away);
+    cluster.reconnect(away);
     cluster.run(600);
     assertNull(away.kernel.users().table());
   }

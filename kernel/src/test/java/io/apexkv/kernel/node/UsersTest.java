@@ -263,7 +263,7 @@ final class UsersTest {
     greedy.write("k", "v");
     ByteBuffer offer;
     do {
-      greedy.send(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(1));
+      greedy.send(ClientCommand.SAVE_SNAPSHOT, MiniClient.saving(1, 1));
       offer = greedy.frame();
     } while (ClientFrame.command(offer, 0) != ClientAnswer.SNAPSHOT);
     long snapshot = SnapshotOffer.sequence(offer, ClientFrame.HEADER_BYTES);

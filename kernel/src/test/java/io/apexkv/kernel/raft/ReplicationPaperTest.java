@@ -332,10 +332,10 @@ class ReplicationPaperTest {
     node.diskDone();
     voteFrom(node, SECOND);
     assertEquals(2, node.group(1).view().lastIndex(), "the first entry of its term");
-    assertEquals(5 + 2 * TIMEOUT / TestNode.MILLI * 11 / 10, logTimeMillis(node, 2));
+    assertEquals(5 + 2 * TIMEOUT / TestNode.MILLI, logTimeMillis(node, 2));
     node.wallMillis = 0;
     node.elapse(10 * TestNode.MILLI);
-    assertEquals(logTimeMillis(node, 2) + 9, logTimeMillis(node, node.propose(1, 0)));
+    assertEquals(logTimeMillis(node, 2) + 10, logTimeMillis(node, node.propose(1, 0)));
   }
 
   private static long logTimeMillis(TestNode node, long index) {

@@ -197,10 +197,10 @@ final class TransferNode implements TransferOwner {
 
   /** This node leads, and offers its newest snapshot to another. */
   void offer(long group, TransferNode to) {
-    ByteBuffer body = ByteBuffer.allocate(SnapshotOffer.BYTES);
+    ByteBuffer body = ByteBuffer.allocate(transfers.offerBytes(group));
     transfers.putOffer(group, body, 0);
     if (to.lacks(group, SnapshotOffer.index(body, 0), SnapshotOffer.term(body, 0))) {
-      to.transfers.offered(to.nowNanos, group, node, body, 0, SnapshotOffer.BYTES);
+      to.transfers.offered(to.nowNanos, group, node, body, 0, body.capacity());
     }
   }
 

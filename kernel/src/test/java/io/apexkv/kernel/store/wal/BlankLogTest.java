@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFiles;
@@ -82,7 +81,7 @@ class BlankLogTest {
     first.commit();
     Arrays.fill(first.disk.segment(2), from, from + Sectors.BLOCK_BYTES, (byte) 0);
     assertEquals(1, WalNode.check(first.disk, new LogVisitor() {}).damages().size());
-    assertEquals(HaltReason.DAMAGE, WalNode.boot(first.disk, config).haltReason);
+    assertTrue(WalNode.boot(first.disk, config).wal.awaitsCut());
   }
 
   @Test

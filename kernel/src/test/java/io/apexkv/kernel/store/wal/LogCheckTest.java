@@ -7,7 +7,6 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -37,7 +36,7 @@ class LogCheckTest {
     }
     files = node.disk.copyOfFiles();
     batches =
-        node.disk.written.stream().filter(write -> !write.file().equals(Superblock.FILE)).toList();
+        node.disk.written.stream().filter(write -> write.file().kind() == FileId.Kind.WAL).toList();
   }
 
   private List<DamagedRange> damages(ModelDisk disk) {

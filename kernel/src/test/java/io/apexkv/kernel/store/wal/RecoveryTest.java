@@ -15,6 +15,7 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ class RecoveryTest {
   @Test
   void segmentsWithoutASuperblockAreToldFromAnUnformattedDirectory() {
     ModelDisk disk = used().disk;
-    disk.files.remove(Superblock.FILE);
+    Superblock.FILES.forEach(disk.files::remove);
     assertHalts(HaltReason.NOT_FORMATTED, disk, config, "log segments but no superblock");
   }
 
@@ -105,10 +106,12 @@ class RecoveryTest {
   }
 
   @Test
-  void aMissingSegmentIsDamage() {
+  void aMissingSegmentIsALoss() {
     ModelDisk disk = used().disk;
     disk.files.remove(WalNode.segment(1));
-    assertHalts(HaltReason.DAMAGE, disk, config, "log file 1 is missing");
+    WalNode node = WalNode.boot(disk, config);
+    assertTrue(node.wal.awaitsCut());
+    assertEquals(WalNode.segment(1), Objects.requireNonNull(node.wal.loss()).file());
   }
 
   @Test
@@ -120,10 +123,11 @@ class RecoveryTest {
   }
 
   @Test
-  void aSegmentFarFromTheRecordedOnesIsDamage() {
+  void twoSegmentsThatAreNotRecordedAreDamage() {
     ModelDisk disk = used().disk;
+    disk.files.put(WalNode.segment(2), new byte[WalNode.SEGMENT_BYTES]);
     disk.files.put(WalNode.segment(3), new byte[WalNode.SEGMENT_BYTES]);
-    assertHalts(HaltReason.DAMAGE, disk, config, "log file 3", "does not record");
+    assertHalts(HaltReason.DAMAGE, disk, config, "log file", "does not record");
   }
 
   @Test
@@ -178,7 +182,7 @@ class RecoveryTest {
       node.wal.submit();
       node.queue.emit(node.disk);
       for (ModelDisk.Pending op : node.disk.pending) {
-        boolean isSuperblock = op.file().equals(Superblock.FILE);
+        boolean isSuperblock = Superblock.FILES.contains(op.file());
         if (isSuperblock == survivor.equals("superblock")) {
           keepAll(node.disk, op);
         }
@@ -208,16 +212,16 @@ class RecoveryTest {
 
   @Test
   void aBootWritesOneSuperblockAndThenOneBatch() {
-    ModelDisk disk = used().disk;
+    ModelDisk disk = usedTwice().disk;
     disk.written.clear();
     WalNode.boot(disk, config);
     List<FileId> files = disk.written.stream().map(ModelDisk.Pending::file).toList();
-    assertEquals(List.of(Superblock.FILE, WalNode.segment(1)), files);
+    assertEquals(List.of(Superblock.FILE, Superblock.SECOND_FILE, WalNode.segment(1)), files);
   }
 
   @Test
   void whatAKilledProcessLeftInACacheIsDurableBeforeAnythingRestsOnIt() {
-    WalNode node = used();
+    WalNode node = usedTwice();
     while (node.wal.usedBytes() < WalNode.SEGMENT_BYTES) {
       node.append(2, 1, 20_000); // the copy before the one in the cache records segment 2
       node.commit();
@@ -260,7 +264,9 @@ class RecoveryTest {
   void everyFailingOperationHaltsAndNothingIsServed() {
     for (String kind : List.of("list", "read", "sync", "create", "write", "delete")) {
       for (DiskStatus status : List.of(DiskStatus.IO_ERROR, DiskStatus.NO_SPACE)) {
-        ModelDisk disk = kind.equals("create") ? WalNode.formatted(config) : used().disk;
+        // A new directory has no second superblock that could stand in for a failed read.
+        boolean isNew = kind.equals("create") || kind.equals("read");
+        ModelDisk disk = isNew ? WalNode.formatted(config) : used().disk;
         if (kind.equals("delete")) {
           disk.files.put(WalNode.segment(2), new byte[WalNode.SEGMENT_BYTES]);
         }
@@ -302,6 +308,11 @@ class RecoveryTest {
     node.append(2, 1, 5000);
     node.commit();
     return node;
+  }
+
+  /** Its second boot has replaced the zeros of the formatted superblock by blanks. */
+  private WalNode usedTwice() {
+    return WalNode.boot(used().disk, config);
   }
 
   private static void assertHalts(

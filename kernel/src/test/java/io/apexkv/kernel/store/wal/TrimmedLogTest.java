@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFile;
@@ -41,14 +40,16 @@ class TrimmedLogTest {
         new LogFiles(first, files.length, LongStream.of(files).mapToObj(WalNode::segment).toList());
     Superblock trimmed = newest.withLog(log).withSequence(newest.sequence() + 1);
     int slot = (int) Superblock.slotOffset(trimmed.sequence());
-    Arrays.fill(bytes, slot, slot + Superblock.SLOT_BYTES, (byte) 0);
-    trimmed.encode(ByteBuffer.wrap(bytes), slot);
+    for (FileId file : Superblock.FILES) {
+      Arrays.fill(disk.bytes(file), slot, slot + Superblock.SLOT_BYTES, (byte) 0);
+      trimmed.encode(ByteBuffer.wrap(disk.bytes(file)), slot);
+    }
   }
 
   @Test
   void theLogOfAGroupBeginsBehindTheHeadOfTheFirstSegment() {
     trim(node.disk, 2, 2, 3, 1);
-    WalNode next = boot(null);
+    WalNode next = boot();
     assertTrue(next.recovered.hasEntriesOf(node.durable));
     ModelLog.Group busy = next.recovered.group(1);
     assertTrue(busy.before > 10 && busy.entries.size() > 10, "it begins in the middle");
@@ -63,9 +64,9 @@ class TrimmedLogTest {
   @Test
   void aFileThatHadAnotherSegmentBeforeIsWrittenOver() {
     trim(node.disk, 2, 2, 3, 1);
-    WalNode next = boot(null);
+    WalNode next = boot();
     next.fill(2, 9_000, 3 * WalNode.SEGMENT_BYTES + 20_000);
-    WalNode last = boot(null);
+    WalNode last = boot();
     assertTrue(last.recovered.hasEntriesOf(next.durable));
     assertEquals(node.durable.group(1).lastIndex(), next.recovered.group(1).lastIndex());
   }
@@ -84,34 +85,35 @@ class TrimmedLogTest {
     node.append(1, 5, 100);
     node.commit();
     trim(node.disk, 4, 4, 1, 2, 3);
-    WalNode next = boot(null);
+    WalNode next = boot();
     assertEquals(cut - 1, next.recovered.group(1).before);
     assertEquals(2, next.recovered.group(1).termBefore);
     assertTrue(next.recovered.hasEntriesOf(node.durable));
   }
 
   @Test
-  void aFirstSegmentWithoutItsFirstBatchIsDamage() {
+  void aFirstSegmentWithoutItsFirstBatchIsALoss() {
     trim(node.disk, 2, 2, 3, 1);
     byte[] second = node.disk.segment(2);
     byte[] whole = second.clone();
     Arrays.fill(second, 0, 4096, (byte) 0);
-    boot(HaltReason.DAMAGE);
+    assertLoss();
     Arrays.fill(second, (byte) 0);
-    boot(HaltReason.DAMAGE);
+    assertLoss();
     System.arraycopy(whole, 0, second, 0, whole.length);
     trim(node.disk, 2, 3, 2, 1); // another segment's file
-    boot(HaltReason.DAMAGE);
+    assertLoss();
   }
 
-  private WalNode boot(@Nullable HaltReason expected) {
-    ModelDisk disk = expected == null ? node.disk : ModelDisk.holding(node.disk.copyOfFiles());
-    WalNode next = WalNode.boot(disk, config);
-    assertEquals(expected, next.haltReason, next.haltMessage);
-    if (expected == null) {
-      assertNull(next.haltReason);
-      assertTrue(next.isServing());
-    }
+  private void assertLoss() {
+    WalNode next = WalNode.boot(ModelDisk.holding(node.disk.copyOfFiles()), config);
+    assertTrue(next.wal.awaitsCut(), next.haltMessage);
+  }
+
+  private WalNode boot() {
+    WalNode next = WalNode.boot(node.disk, config);
+    assertTrue(next.isServing(), next.haltMessage);
+    assertNull(next.wal.loss());
     return next;
   }
 }

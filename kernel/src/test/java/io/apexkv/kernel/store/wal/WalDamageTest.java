@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.store.io.Damage;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFiles;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,40 +63,38 @@ class WalDamageTest {
   }
 
   @Test
-  void belowLevel2AFlippedBitHaltsAtItsSectorUnlessNoBatchCanHaveBeenThere() {
+  void aFlippedBitIsFoundAtItsSectorAndCostsNothingUnlessABatchWasThere() {
     Random random = new Random(7);
     for (long segment = 1; segment <= 2; segment++) {
       for (int sector = 0; sector < WalNode.SEGMENT_BYTES / 512; sector++) {
         int at = 512 * sector;
         WalNode damaged = bootWith(WalNode.segment(segment), at + random.nextInt(512), random);
+        LogLoss loss = damaged.wal.loss();
         if (at >= (segment == 1 ? gap : end)) {
-          assertNull(damaged.haltReason, damaged.haltMessage);
+          assertTrue(damaged.isServing(), damaged.haltMessage);
+          assertNull(loss);
+          assertEquals(List.of(), damaged.holes);
           assertTrue(damaged.recovered.hasEntriesOf(node.durable));
         } else {
-          assertEquals(HaltReason.DAMAGE, damaged.haltReason, segment + ", " + at);
-          String place = "log file " + segment + ", offset " + at + ":";
-          assertTrue(damaged.haltMessage.startsWith(place), damaged.haltMessage);
-          assertTrue(damaged.haltMessage.endsWith(Damage.ADVICE), damaged.haltMessage);
-          assertEquals(0, damaged.bootCounter);
+          assertDamage(damaged);
+          if (loss == null) {
+            assertEquals(List.of(batchAt(WalNode.segment(segment), at)), damaged.holes);
+          } else {
+            assertTrue(loss.message().startsWith("log file " + segment + ", offset " + at + ":"));
+          }
         }
       }
     }
   }
 
   @Test
-  void aFlippedBitAnywhereInTheSuperblockHaltsExceptBehindACopy() {
+  void aFlippedBitAnywhereInOneSuperblockIsRepaired() {
     Random random = new Random(8);
     for (int sector = 0; sector < Superblock.FILE_BYTES / 512; sector++) {
-      int at = 512 * sector;
-      WalNode damaged = bootWith(Superblock.FILE, at + random.nextInt(512), random);
-      if (at % Superblock.SLOT_BYTES >= 4096) {
-        assertNull(damaged.haltReason, damaged.haltMessage);
-        assertEquals(List.of(), SuperblockFiles.read(damaged.disk.image()).damages());
-      } else {
-        assertEquals(HaltReason.DAMAGE, damaged.haltReason, "sector " + sector);
-        assertTrue(damaged.haltMessage.contains("offset " + at + " "), damaged.haltMessage);
-        assertTrue(damaged.haltMessage.endsWith(Damage.ADVICE), damaged.haltMessage);
-      }
+      WalNode damaged = bootWith(Superblock.FILE, 512 * sector + random.nextInt(512), random);
+      assertTrue(damaged.isServing(), damaged.haltMessage);
+      assertEquals(List.of(), SuperblockFiles.read(damaged.disk.image()).damages());
+      assertTrue(damaged.recovered.hasEntriesOf(node.durable));
     }
   }
 
@@ -125,7 +123,8 @@ class WalDamageTest {
     Arrays.fill(disk.segment(2), (byte) 0);
     WalNode lost = WalNode.boot(disk, config);
     assertDamage(lost);
-    assertTrue(lost.haltMessage.contains("offset 0: expected the first batch"), lost.haltMessage);
+    String loss = Objects.requireNonNull(lost.wal.loss()).message();
+    assertTrue(loss.contains("offset 0: expected the first batch"), loss);
   }
 
   @Test
@@ -150,17 +149,28 @@ class WalDamageTest {
   }
 
   @Test
-  void nothingIsWrittenBeforeDamageIsReported() {
+  void theLogIsNotWrittenBeforeDamageIsReported() {
     ModelDisk disk = ModelDisk.holding(files);
     disk.segment(2)[end - 5] ^= 1;
     Map<FileId, byte[]> before = disk.copyOfFiles();
+    Superblock.FILES.forEach(before::remove);
     assertDamage(WalNode.boot(disk, config));
     before.forEach((file, bytes) -> assertTrue(Arrays.equals(bytes, disk.bytes(file))));
   }
 
+  /** The log waits for its owner to cut it, or one batch is a hole. */
   private void assertDamage(WalNode damaged) {
-    assertEquals(HaltReason.DAMAGE, damaged.haltReason);
-    assertEquals(0, damaged.bootCounter);
+    assertNull(damaged.haltReason, damaged.haltMessage);
+    assertTrue(damaged.wal.awaitsCut() || !damaged.holes.isEmpty());
+  }
+
+  private WalNode.Place batchAt(FileId file, int at) {
+    ModelDisk.Pending batch =
+        node.disk.written.stream()
+            .filter(write -> write.file().equals(file) && write.offset() <= at)
+            .toList()
+            .getLast();
+    return new WalNode.Place(file, batch.offset());
   }
 
   private WalNode bootWithZeros(long segment, int at, int length) {

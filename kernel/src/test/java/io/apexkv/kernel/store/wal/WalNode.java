@@ -51,6 +51,11 @@ public final class WalNode implements WalListener {
   /** Cleared by tests that only count. */
   boolean isModelled = true;
 
+  /** The batches that recovery has turned into holes. */
+  final List<Place> holes = new ArrayList<>();
+
+  record Place(FileId file, long offset) {}
+
   long bootCounter;
   boolean torn;
   public @Nullable HaltReason haltReason;
@@ -313,6 +318,11 @@ public final class WalNode implements WalListener {
       log.entries.addAll(0, all.subList(0, (int) (run.lastIndex() - run.firstIndex() + 1)));
       log.before = run.firstIndex() - 1;
       log.termBefore = header.termBefore();
+    }
+
+    @Override
+    public void batchLost(FileId file, long offset) {
+      holes.add(new Place(file, offset));
     }
 
     @Override

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -137,7 +137,7 @@ class WalTailTest {
   }
 
   @Test
-  void anIntactBatchThatFollowsAnotherOneIsDamage() {
+  void anIntactBatchThatFollowsAnotherOneShowsAHole() {
     node.append(1, 1, 10);
     node.commit();
     Map<FileId, byte[]> before = node.disk.copyOfFiles();
@@ -149,9 +149,7 @@ class WalTailTest {
     ModelDisk disk = ModelDisk.holding(before);
     System.arraycopy(third, 0, disk.segment(1), 8192, 4096); // the second one vanished
     WalNode damaged = WalNode.boot(disk, config);
-    assertEquals(HaltReason.DAMAGE, damaged.haltReason);
-    assertTrue(damaged.haltMessage.contains("batch 1.3"), damaged.haltMessage);
-    assertTrue(damaged.haltMessage.contains("batch 1.1"), damaged.haltMessage);
+    assertEquals(List.of(new WalNode.Place(WalNode.segment(1), 4096)), damaged.holes);
   }
 
   @Test

@@ -37,14 +37,18 @@ class WalTest {
   }
 
   @Test
-  void aHardStateIsDurableOnlyWhenLogAndSuperblockAre() {
-    for (int first = 0; first < 2; first++) {
+  void aHardStateIsDurableOnlyWhenLogAndBothSuperblocksAre() {
+    for (int last = 0; last < 3; last++) {
       int before = node.batchesDurable;
-      node.hardState(1, 5 + first, 2);
+      node.hardState(1, 5 + last, 2);
       node.wal.submit();
       node.queue.emit(node.disk);
-      assertEquals(2, node.disk.pending.size());
-      node.disk.complete(first, node.queue);
+      assertEquals(3, node.disk.pending.size());
+      for (int place = 2; place >= 0; place--) {
+        if (place != last) {
+          node.disk.complete(place, node.queue);
+        }
+      }
       assertEquals(before, node.batchesDurable);
       assertFalse(node.wal.idle());
       node.disk.complete(0, node.queue);
@@ -54,7 +58,7 @@ class WalTest {
 
   @Test
   void aFailedWriteHaltsAndTheBatchIsNeverDurable() {
-    for (int place = 0; place < 2; place++) {
+    for (int place = 0; place < 3; place++) {
       WalNode failing = WalNode.boot(WalNode.formatted(config), config);
       failing.hardState(1, 5, 2);
       failing.wal.submit();
@@ -201,11 +205,13 @@ class WalTest {
       node.append(1, 1, 20_000);
       node.wal.submit();
       node.queue.emit(node.disk);
-      node.disk.complete(1, node.queue); // the batch; the superblock stays under way
+      node.disk.complete(2, node.queue); // the batch; the superblocks stay under way
       node.queue.emit(node.disk);
       batches++;
     }
     assertTrue(batches > 0 && node.wal.usedBytes() <= WalNode.SEGMENT_BYTES);
+    node.disk.complete(0, node.queue);
+    assertFalse(node.wal.idle());
     node.disk.complete(0, node.queue);
     assertTrue(node.wal.idle());
   }
@@ -222,8 +228,9 @@ class WalTest {
     node.wal.submit();
     node.queue.emit(node.disk);
     complete("create");
-    complete("write");
-    complete("write");
+    for (int write = 0; write < 4; write++) { // two superblocks, the batch, and one more superblock
+      complete("write");
+    }
     assertFalse(node.wal.idle(), "the superblock that records the segment is under way");
     complete("write");
     assertTrue(node.wal.idle());
