@@ -20,9 +20,6 @@ final class HeardPeer {
   private long heardBootId;
   private long heardPosition;
 
-  /** What the disk said when this process began. */
-  private final long savedBootId;
-
   /** The last stranger that came under its id since its last connection; 0 if none did. */
   long strangerBootId;
 
@@ -43,10 +40,7 @@ final class HeardPeer {
   private String loss = "";
   private boolean isIgnored;
 
-  /**
-   * Whether the peer is known to mean this node when it refuses it. A release makes no {@link
-   * HandshakeClaim}, so it is only if it still runs as the process that this node's disk remembers.
-   */
+  /** Whether the peer's {@link HandshakeClaim} shows that it means this node when it refuses it. */
   boolean isWitness;
 
   /** Whether the peer was sent POSITION on this connection, in the current period. */
@@ -58,7 +52,6 @@ final class HeardPeer {
     isGone = saved.isGone();
     heardBootId = saved.heardBootId();
     heardPosition = saved.heardPosition();
-    savedBootId = heardBootId;
   }
 
   int node() {
@@ -95,7 +88,7 @@ final class HeardPeer {
     loss = "";
     hasPosition = false;
     isIgnored = false;
-    isWitness = newBootId == savedBootId;
+    isWitness = false;
     strangerBootId = 0;
     accuses = false;
   }
