@@ -11,14 +11,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -123,16 +120,15 @@ final class ConfigFile {
     }
   }
 
-  /** A sentence if a line of the error has one, since it looks like a space. */
+  /** A sentence if a line up to the error has one, since it looks like a space. */
   private static String noBreakSpace(String text, MarkedYAMLException invalid) {
     List<String> lines = text.lines().toList();
-    return Stream.of(invalid.getContextMark(), invalid.getProblemMark())
-        .filter(Objects::nonNull)
-        .map(Mark::getLine)
-        .filter(line -> line < lines.size() && lines.get(line).contains("\u00A0"))
-        .findFirst()
-        .map(line -> " Line " + (line + 1) + " has a no-break space; write a plain one.")
-        .orElse("");
+    for (int i = Math.min(invalid.getProblemMark().getLine(), lines.size() - 1); i >= 0; i--) {
+      if (lines.get(i).contains("\u00A0")) {
+        return " Line " + (i + 1) + " has a no-break space; write a plain one.";
+      }
+    }
+    return "";
   }
 
   private UserMistake unreadable(String why) {

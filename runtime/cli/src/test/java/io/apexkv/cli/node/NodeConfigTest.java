@@ -162,6 +162,7 @@ class NodeConfigTest {
     refused("\ndata-dir: \u201cmy data\u201d", "line 2: it has the character U+201C");
     refused("port:\u00a07001", "line 1: it has the character U+00A0 (NO-BREAK SPACE)");
     refused("id: 1\nport:\u00a07001\nbind: x", "Line 2 has a no-break space");
+    refused("id:\u00a0 1\nport: 7001", "Line 1 has a no-break space");
     refused("\nport: many", "--port comes from a.yaml, line 2.");
     refused("\n\nlog-level: loud", "--log-level comes from a.yaml, line 3.");
   }
