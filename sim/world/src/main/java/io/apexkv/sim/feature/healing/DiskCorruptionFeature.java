@@ -86,8 +86,9 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   private String stopReason = "";
   private long stoppedSinceNanos;
-  private long tableProgress;
-  private long tableProgressNanos;
+  private long endedRepairs;
+  private long lastProgress;
+  private long lastProgressNanos;
 
   private DiskCorruptionFeature(RunContext context) {
     this.context = context;
@@ -119,6 +120,7 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
 
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
+    endedRepairs += event == Trace.DAMAGE_REPAIRED ? 1 : 0;
     if (event == Trace.DAMAGE_REPAIRED
         && group == Config.LOCAL_GROUP
         && DamageLocation.of(first).equals(new DamageLocation(DamagedPart.TABLE, null))) {
@@ -229,14 +231,14 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
     String now = rules.stopReason();
     stoppedSinceNanos = stopReason.isEmpty() ? world.nowNanos() : stoppedSinceNanos;
     stopReason = now;
-    // The repair of another gap restarts a node's stall detector, and so delays its report.
-    long progress = tableProgress();
-    if (progress != tableProgress
+    // The repair of another gap or file restarts a node's stall detector, and so delays its report.
+    long progress = tableProgress() + endedRepairs;
+    if (progress != lastProgress
         && world.nowNanos() - stoppedSinceNanos < REPAIR_TIMEOUTS * timeoutNanos) {
-      tableProgressNanos = world.nowNanos();
+      lastProgressNanos = world.nowNanos();
     }
-    tableProgress = progress;
-    long quietNanos = world.nowNanos() - Math.max(stoppedSinceNanos, tableProgressNanos);
+    lastProgress = progress;
+    long quietNanos = world.nowNanos() - Math.max(stoppedSinceNanos, lastProgressNanos);
     return !now.isEmpty() && quietNanos >= STOP_TIMEOUTS * timeoutNanos;
   }
 
