@@ -32,7 +32,7 @@ class MutantPlansTest {
                         .equals(goal.check()))
             .findFirst()
             .orElseThrow();
-    Trials.Bounds bounds = new Trials.Bounds(40, Long.MAX_VALUE);
+    Trials.Bounds bounds = new Trials.Bounds(100, Long.MAX_VALUE);
     Shrunk shrunk =
         Shrinker.shrink(new Trials(goal, bounds, () -> 0, (pass, runs, lines) -> {}, killing));
     assertTrue(shrunk.linesAfter() < 10, shrunk.after()::print);

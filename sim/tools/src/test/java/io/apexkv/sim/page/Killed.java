@@ -15,6 +15,8 @@ import io.apexkv.sim.scenario.ScenarioWriter;
 import io.apexkv.sim.shrink.Trials;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Runs that failed for a reason that is known. */
 final class Killed {
@@ -48,6 +50,16 @@ final class Killed {
   /** The page's data of the mutant that serves stale reads, made to do so. */
   static String byStaleReads() {
     return byStaleReads(STALE_READS);
+  }
+
+  /** The same of a scenario without a seed, with each seed that makes it serve them. */
+  static Stream<String> byStaleReadsOfSeeds(String scenario) {
+    Mutant mutant = Mutants.find(DEPOSED_LEADER).orElseThrow();
+    Trials.Goal goal = MutantPlans.goal(mutant, new MutantCompiler(Sources.packaged()));
+    return IntStream.rangeClosed(1, MOST_SEEDS)
+        .mapToObj(seed -> scenario + "seed " + seed + "\n")
+        .filter(plan -> goal.broken().run(plan, Set.of()).failedCheck().equals(goal.check()))
+        .map(Killed::byStaleReads);
   }
 
   /** The same of another scenario. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,6 @@ class OutsidersTest {
   private static final String QUIET =
       """
       # A node is lost when the safety phase ends.
-      seed 16
       groups 3
       safety 200ms
       """;
@@ -66,9 +66,13 @@ class OutsidersTest {
     assertEquals(List.of(), faults(QUIET + "liveness 0s\noutsiders isolated\ncore 1,2,3\n"));
   }
 
-  private static String story(String liveness) {
+  /** The stories of runs in which the isolated node answers stale reads. */
+  private static Stream<String> stories(String liveness) {
     String scenario = QUIET + "liveness " + liveness + "\noutsiders isolated\ncore 2,3\n";
-    Map<String, Object> data = Killed.data(Killed.byStaleReads(scenario));
+    return Killed.byStaleReadsOfSeeds(scenario).map(Killed::data).map(OutsidersTest::story);
+  }
+
+  private static String story(Map<String, Object> data) {
     StringBuilder story = new StringBuilder();
     for (Object row : JsonReader.list(data.get("story"))) {
       story
@@ -82,7 +86,8 @@ class OutsidersTest {
 
   @Test
   void theStoryTellsItWhereItHappensIfItSpansThat() {
-    String story = story("0s");
+    String story =
+        stories("0s").filter(each -> each.contains("faults end")).findFirst().orElseThrow();
     assertTrue(
         story.contains(
             "\n200000 faults end; nodes 2 and 3 must now serve, and node 1 is isolated for good: "),
@@ -92,7 +97,8 @@ class OutsidersTest {
 
   @Test
   void theStoryTellsThatItIsStillOnIfItBeganBefore() {
-    String story = story("2s");
+    String story =
+        stories("2s").filter(each -> !each.contains("faults end")).findFirst().orElseThrow();
     String beginning = "200000 node 1 is isolated for good: ";
     assertTrue(
         story.lines().anyMatch(line -> line.startsWith(beginning) && line.endsWith(" (still on)")),

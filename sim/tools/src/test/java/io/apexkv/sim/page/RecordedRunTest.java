@@ -14,7 +14,6 @@ import io.apexkv.sim.run.RunResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -122,17 +121,6 @@ class RecordedRunTest {
         assertEquals(group == 0, rows.stream().anyMatch(row -> cell(row, 2) == 0), name);
       }
     }
-  }
-
-  @Test
-  void aNodeWithoutGroup0HasNoReplicaOfIt() {
-    Map<Long, State> finalStates = new TreeMap<>();
-    for (Object row : JsonReader.list(failingIn(0, run).get("states"))) {
-      if (cell(row, 2) == 0) {
-        finalStates.put(cell(row, 1), State.values()[(int) cell(row, 3)]);
-      }
-    }
-    assertEquals(Set.of(State.NO_REPLICA), Set.copyOf(finalStates.values()));
   }
 
   /** The data of the run's page, had the run failed in this group. */

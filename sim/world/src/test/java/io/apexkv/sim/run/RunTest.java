@@ -65,7 +65,8 @@ class RunTest {
     assertTrue(result.acknowledgedReads() > 50);
     assertEquals(0, result.unknown());
     assertEquals(result.livenessOperations(), result.livenessOk());
-    assertEquals(plan.cluster().groups(), result.leaderTerms(), "nobody had a reason to campaign");
+    int withGroupZero = plan.cluster().groups() + 1;
+    assertEquals(withGroupZero, result.leaderTerms(), "nobody had a reason to campaign");
   }
 
   /**
@@ -244,11 +245,7 @@ class RunTest {
   @Tag("full")
   @Tag("long")
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "only-survivor-has-just-joined",
-        "server-leaves-while-it-is-asked"
-      })
+  @ValueSource(strings = {"only-survivor-has-just-joined", "server-leaves-while-it-is-asked"})
   void theClusterServesAfterItsFoundersAreGone(String name) {
     SavedPlans.assertPasses(name);
   }

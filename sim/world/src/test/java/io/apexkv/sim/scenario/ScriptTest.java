@@ -138,7 +138,7 @@ class ScriptTest {
         "put x 1..20; get x = 20; del x; get x = absent; cas x absent 30; cas x 30 31; get x = 31",
         "put x 1 by b; get x by c at 1 = 1; get x by d at 2 forwarded = 1; get x at 2 = redirect",
         "put y 1; kill 2,3; send put x 1; expect no answer; answer = unknown; start 2,3; put x 2",
-        "kill 2; corrupt log of 2; start 2; await down 2; put x 1",
+        "kill 2; corrupt log of 2; start 2; await event damage-found on 2; put x 1",
       })
   void stepsDoWhatTheySay(String steps) {
     assertEquals("", Told.failure(after(steps.split("; "))));

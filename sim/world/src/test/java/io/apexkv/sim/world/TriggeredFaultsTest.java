@@ -20,6 +20,7 @@ class TriggeredFaultsTest {
 
   private final List<Fault> struck = new ArrayList<>();
   private long electedNanos;
+  private long partitionElectedNanos;
   private int elected;
 
   private static String text(String lines) {
@@ -34,9 +35,12 @@ class TriggeredFaultsTest {
         new WorldObserver() {
           @Override
           public void traced(SimNode node, Trace event, long group, long first, long second) {
-            if (event == Trace.LEADER && group == 1 && elected == 0) {
+            if (event == Trace.LEADER && elected == 0) {
               electedNanos = world.nowNanos();
               elected = 1 << (node.id() - 1);
+            }
+            if (event == Trace.LEADER && group == 1 && partitionElectedNanos == 0) {
+              partitionElectedNanos = world.nowNanos();
             }
           }
 
@@ -64,7 +68,8 @@ class TriggeredFaultsTest {
     run("fault pause on 1,2 from 0s until 30ms when committing");
     Fault fault = struck.getFirst();
     assertEquals(0b11, fault.nodes());
-    assertTrue(fault.atNanos() > electedNanos && fault.atNanos() < electedNanos + 20 * MILLI);
+    long afterNanos = fault.atNanos() - partitionElectedNanos;
+    assertTrue(afterNanos > 0 && afterNanos < 20 * MILLI);
   }
 
   @Test
