@@ -26,7 +26,8 @@ class LevelComparisonTest {
   private static final Set<String> CODECS = Set.of("SnapshotOffer", "Superblock");
 
   /** They choose or report a fixed level, so they may name one. */
-  private static final Set<String> MAY_NAME_A_LEVEL = Set.of("Compatibility", "ServerFacts");
+  private static final Set<String> MAY_NAME_A_LEVEL =
+      Set.of("Compatibility", "Levels", "ServerFacts");
 
   /** Their levels are those of a tree. */
   private static final Set<String> TREES = Set.of("KeyPages", "LostKeys", "OrderedKeys");

@@ -24,7 +24,7 @@ import java.nio.ByteBuffer;
  * a server with an older program halts.
  *
  * <p>This program always uses {@link ClusterLevel#OLDEST}, whatever an old map says. An older
- * program speaks the same peer protocol, and would misread its entries. So a peer gets nothing
+ * program speaks the same peer protocol, and would misread its entries. So a peer gets no data
  * until it has announced that level, and the frames of a peer that announces less are dropped. For
  * Raft that is a network partition.
  */
@@ -44,6 +44,9 @@ public final class Levels implements PeerReceiver {
   private final LongLongMap peerBoots = new LongLongMap(0);
 
   private final LongLongMap peerLevels = new LongLongMap(UNKNOWN);
+
+  /** By peer: its last process to which a tunnel led. */
+  private final LongLongMap tunnelBoots = new LongLongMap(0);
 
   private boolean hasNewPeer;
 
@@ -76,6 +79,11 @@ public final class Levels implements PeerReceiver {
     if (level < 0 || level > Integer.MAX_VALUE) {
       return FrameError.TERM;
     }
+    learn(peer, level);
+    return null;
+  }
+
+  private void learn(int peer, long level) {
     if (level != peerLevels.get(peer)) {
       peerLevels.put(peer, level);
       outbox.withhold(peer, isTooOld(peer));
@@ -84,11 +92,25 @@ public final class Levels implements PeerReceiver {
         traces.add(Trace.PEER_TOO_OLD, 0, peer, level);
       }
     }
-    return null;
   }
 
-  /** Whether a peer has announced a level at which this program does not run. */
-  public boolean isTooOld(int peer) {
+  /** Frames to the peer take a tunnel, or have taken one. */
+  public void tunnelled(int peer) {
+    tunnelBoots.put(peer, peerBoots.get(peer));
+  }
+
+  /**
+   * Whether a frame of this peer counts. A tunnel may lose POSITION, and version 0.3.0 repeats it
+   * only when its log grows. But no program below level 4 has tunnels.
+   */
+  boolean admits(int peer) {
+    if (peerLevels.get(peer) == UNKNOWN && tunnelBoots.get(peer) == peerBoots.get(peer)) {
+      learn(peer, ClusterLevel.FOUR);
+    }
+    return !isTooOld(peer);
+  }
+
+  private boolean isTooOld(int peer) {
     return peerLevels.get(peer) != UNKNOWN && peerLevels.get(peer) < ClusterLevel.OLDEST;
   }
 

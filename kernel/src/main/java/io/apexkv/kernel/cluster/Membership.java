@@ -76,7 +76,7 @@ public final class Membership {
     gossip.begin(nowNanos, bootCounter);
   }
 
-  /** A new cluster gets its identity before a partition has a leader, and so before any client. */
+  /** So a new cluster usually has its identity before a partition has a leader. */
   private void hurryFirstMap(long nowNanos) {
     groups.hurry(nowNanos, ClusterMap.GROUP);
   }

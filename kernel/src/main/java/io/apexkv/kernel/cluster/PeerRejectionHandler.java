@@ -129,7 +129,7 @@ public final class PeerRejectionHandler implements PeerReceiver {
 
   /**
    * Whether this node remembers a different directory than its cluster has accepted. On first
-   * contact, or with an older release, a node of another cluster looks like the real server.
+   * contact, a node of another cluster looks like the real server.
    */
   private boolean hasMistakenForeignNodeFor(HandshakeClaim other, HandshakeClaim own) {
     return own.sharesIdentity(other)

@@ -101,6 +101,9 @@ public final class RollbackGuard implements PeerGate {
     }
     voter(peer).connected(bootId, wasRelayed);
     levels.peerUp(peer, bootId);
+    if (wasRelayed) {
+      levels.tunnelled(peer);
+    }
   }
 
   /** A peer that has just connected has told its last boots. */
@@ -178,7 +181,7 @@ public final class RollbackGuard implements PeerGate {
         save();
       }
       if (sender.loss().isEmpty()) {
-        return !levels.isTooOld(peer);
+        return levels.admits(peer);
       }
       traces.add(Trace.PEER_OUTDATED, 0, peer, sender.bootCounter());
     }

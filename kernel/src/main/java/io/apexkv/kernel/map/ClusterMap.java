@@ -53,7 +53,7 @@ public record ClusterMap(
     /** A year. */
     public static final long MAX_DEAD_AFTER_MILLIS = 365L * 24 * 3_600_000;
 
-    /** The only flag. Stored maps may also have bit 1, which means nothing. */
+    /** The only flag. A stored map may also have bit 1: see {@link #hasObsoleteFlags}. */
     static final int CROSS_PARTITION_TRANSACTIONS = 1;
 
     public Policy {
@@ -82,6 +82,15 @@ public record ClusterMap(
 
     public Policy withCrossPartitionTransactions() {
       return withFlags(flags | CROSS_PARTITION_TRANSACTIONS);
+    }
+
+    /** With bit 1, a leader of version 0.3.0 would place replicas by other rules than this one. */
+    public boolean hasObsoleteFlags() {
+      return (flags & ~CROSS_PARTITION_TRANSACTIONS) != 0;
+    }
+
+    public Policy withoutObsoleteFlags() {
+      return withFlags(flags & CROSS_PARTITION_TRANSACTIONS);
     }
 
     public Policy withFlags(int newFlags) {

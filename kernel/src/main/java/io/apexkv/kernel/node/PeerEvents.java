@@ -98,6 +98,7 @@ final class PeerEvents implements PeerListener {
 
   @Override
   public void rerouted(int peer, long bootId) {
+    cluster.levels.tunnelled(peer);
     raft.groups.peerUp(peer, bootId);
     clients.forwards.peerDown(peer);
     frontend.steps.peerDown(peer);

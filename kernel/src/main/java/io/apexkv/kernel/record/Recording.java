@@ -138,8 +138,7 @@ public final class Recording {
       throw new IllegalArgumentException(
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
-    int flags =
-        versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | SCRUBS | SPILLS | LEASES | KNOBS);
+    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | SCRUBS | SPILLS | LEASES | KNOBS);
     DurabilityMode durability = durability(versionAndMode & 0xFFFF & ~(flags << Byte.SIZE));
     boolean joined = (flags & JOINED) != 0;
     long seed = source.u64();

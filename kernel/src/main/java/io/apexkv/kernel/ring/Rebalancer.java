@@ -40,6 +40,9 @@ public final class Rebalancer {
     if (map.assignments().isEmpty()) {
       return map;
     }
+    if (map.policy().hasObsoleteFlags()) {
+      return map.with(map.policy().withoutObsoleteFlags());
+    }
     Survey survey = new Survey(map, seen);
     Assignment mapGroup = map.assignment(ClusterMap.GROUP);
     for (int place = 0; place < map.servers().size(); place++) {

@@ -174,10 +174,7 @@ public final class ClientFrame {
     buffer.putInt(offset + SEQUENCE, sequence);
   }
 
-  /**
-   * The frame with which a server's own clients begin. It is a marked PING, because an older node
-   * would close the connection after an AUTH.
-   */
+  /** The frame with which a server's own clients begin: a marked PING. */
   public static byte[] memberAnnouncement() {
     ByteBuffer ping = ByteBuffer.allocate(HEADER_BYTES);
     header(ping, 0, ClientCommand.PING, FLAG_REDIRECT, MEMBER_SENDER, 0, 0);
@@ -186,7 +183,7 @@ public final class ClientFrame {
 
   /**
    * The {@link #memberAnnouncement} before Redis commands, between a space and CR LF. The space
-   * selects that protocol. An older node answers with an error, and continues.
+   * selects that protocol.
    */
   public static byte[] memberAnnouncementLine() {
     return ByteBuffer.allocate(HEADER_BYTES + 3)

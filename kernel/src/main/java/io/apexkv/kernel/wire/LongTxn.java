@@ -52,7 +52,7 @@ public final class LongTxn {
     return itemBytes + itemBytes / 4 + 64;
   }
 
-  /** The error for a payload ; null if there is none. */
+  /** The error for a payload; null if there is none. */
   public static @Nullable String problem(ByteBuffer frame, int payload, int length) {
     if (length != BYTES
         || frame.getInt(payload) != HiddenKeys.BYTES

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.RelayHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
@@ -98,6 +99,28 @@ final class OldPeerTest {
     upgrade(2);
     cluster.elect(1);
     assertEquals("old", MiniClient.ordered(cluster, upgraded, 2).read("key"));
+  }
+
+  /** Version 0.3.0 does not repeat it while its log stands still. */
+  @Test
+  void aTunnelProvesTheLevelIfItLosesTheAnnouncement() {
+    MiniServer leader = cluster.elect(1);
+    MiniServer follower = cluster.follower(1);
+    cluster.kill(follower);
+    cluster.fate =
+        (sender, receiver, frame) -> {
+          int inner = PeerFrame.HEADER_BYTES + RelayHeader.BYTES;
+          boolean isTunnelled =
+              PeerFrame.kind(frame, 0) == PeerFrame.RELAY && frame.capacity() > inner + 8;
+          boolean isAnnouncement =
+              isTunnelled && PeerFrame.kind(frame, inner) == PeerFrame.POSITION;
+          return isAnnouncement && sender == follower.node ? 0 : 1;
+        };
+    cluster.restart(follower);
+    cluster.disconnect(leader.node, follower.node);
+    MiniClient.ordered(cluster, leader, 1).write("key", "value");
+    cluster.assertEqualReplicas(1);
+    assertEquals(leader, cluster.leader(1));
   }
 
   @Test

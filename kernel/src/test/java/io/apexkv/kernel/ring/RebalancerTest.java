@@ -97,6 +97,13 @@ class RebalancerTest {
     assertEquals(List.of(1, 2), single.voters(1));
   }
 
+  @Test
+  void theFlagOfOldPlacementIsDroppedSoThatBothVersionsPlaceAlike() {
+    MapModel model = new MapModel(3, 1);
+    ClusterMap stored = model.map.with(model.map.policy().withFlags(3));
+    assertEquals(1, Rebalancer.next(stored, model).policy().flags());
+  }
+
   private static MapChange fiveCopiesWithVoters(Integer... voters) {
     return new MapChange.SetPolicy(new ClusterMap.Policy(5, 1000, 0, 0, List.of(voters)));
   }
