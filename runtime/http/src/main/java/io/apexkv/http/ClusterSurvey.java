@@ -164,7 +164,7 @@ final class ClusterSurvey {
           .put("term", group.term())
           .put("commit", group.commit())
           .put("applied", group.applied())
-          .put("memoryFull",  group.refusing());
+          .put("memoryFull", group.refusing());
     }
   }
 

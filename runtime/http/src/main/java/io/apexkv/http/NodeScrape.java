@@ -265,7 +265,7 @@ final class NodeScrape {
         groups,
         "memory_full",
         "1 if the replica leads and refuses values.",
-        group ->  group.refusing() ? 1 : 0);
+        group -> group.refusing() ? 1 : 0);
   }
 
   private void byGroup(

@@ -119,6 +119,9 @@ class ReleaseUpgradeTest {
       awaitRequests();
       awaitSnapshots();
       assertLevel(OLD_LEVEL);
+      apex("status", "--servers", String.join(",", cluster.addresses()))
+          .ended(1)
+          .printed("degraded");
 
       load.expectOutages();
       for (int node : restarted) {

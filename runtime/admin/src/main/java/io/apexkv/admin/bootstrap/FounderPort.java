@@ -41,10 +41,7 @@ final class FounderPort implements AutoCloseable {
   private static final int HANDSHAKE_MILLIS = 5_000;
   private static final Duration LISTEN_POLL = Duration.ofMillis(10);
 
-  /**
-   * A server redials a peer that has refused it within half a second, and version 0.2.0 within one.
-   * A peer that was silent takes longer.
-   */
+  /** A server redials a peer that has refused it within half a second, and a silent one later. */
   private static final long LISTEN_NANOS = 3_000_000_000L;
 
   /** Loopback is never silent. */

@@ -127,7 +127,7 @@ public final class NodeConfig implements IDefaultValueProvider {
     String top = expander.expand(option(DATA_DIR), ofTop);
     if (top != null
         && !top.equals(chosen.text())
-        && Files.exists(Path.of(top), LinkOption.NOFOLLOW_LINKS)) {
+        && !Files.notExists(Path.of(top), LinkOption.NOFOLLOW_LINKS)) {
       throw new UserMistake(
           "%s: data-dir is '%s', but '%s' of %s exists, and may hold this node's data."
               .formatted(ofEntry.source(), chosen.text(), top, ofTop.source()),

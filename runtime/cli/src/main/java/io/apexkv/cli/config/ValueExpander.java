@@ -85,7 +85,7 @@ final class ValueExpander {
     String literal = interpolate(value.text());
     if (literal != null
         && !literal.equals(expanded)
-        && Files.exists(Path.of(literal), LinkOption.NOFOLLOW_LINKS)) {
+        && !Files.notExists(Path.of(literal), LinkOption.NOFOLLOW_LINKS)) {
       throw new UserMistake(
           "%s does not expand to '%s', but that path exists, and may hold this node's data."
               .formatted(subject, Path.of(literal).toAbsolutePath()),

@@ -1,7 +1,5 @@
 package io.apexkv.cli.node;
 
-import java.io.Writer;
-import java.io.PrintWriter;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.bootstrap.Bootstrap;
@@ -41,6 +39,8 @@ import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.tls.ServerTls;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.Security;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Manages the {@code apex etcd} process of a local cluster. Its ports are saved in a separate file,
- * because older releases would read them as node options.
+ * because the cluster's file has only node options.
  */
 public record LocalEtcd(ClusterFiles files) {
 

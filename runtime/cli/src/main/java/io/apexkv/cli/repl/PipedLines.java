@@ -44,6 +44,11 @@ final class PipedLines {
           "it has bytes that are not UTF-8. Save the script as plain text in UTF-8, and write"
               + " other bytes as \\xHH in double quotes.");
     }
+    if (line.indexOf('\0') == 0 || line.indexOf('\0') == 1) {
+      throw new BadLine(
+          "its command has a zero byte, as in UTF-16 without a byte order mark. Save the script as"
+              + " UTF-8.");
+    }
     return line.getBytes(UTF_8);
   }
 

@@ -88,7 +88,7 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
                 remarks.add(
                     ("quorum keyspaces refuse writes, because stored stamps are %s ahead of the"
                             + " clocks. Set the clocks if they are behind. Otherwise writes resume"
-                            + " when most %ss answer and the cluster is at level 2")
+                            + " when most %ss  answer")
                         .formatted(Amounts.span(Duration.ofMillis(millis)), noun)));
     return remarks;
   }

@@ -1,7 +1,6 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.util.List;

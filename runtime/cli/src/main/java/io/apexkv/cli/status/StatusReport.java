@@ -62,7 +62,7 @@ public record StatusReport(
   public Health health() {
     return view.health()
         .with(keyspaces)
-        .degradedIf(!blockedKeys().isEmpty())
+        .degradedIf(!blockedKeys().isEmpty() || !view.outdated().isEmpty())
         .degradedIf(!repairs.isHealthy() || !lagging.isEmpty() || certificates.locksOutClients());
   }
 }

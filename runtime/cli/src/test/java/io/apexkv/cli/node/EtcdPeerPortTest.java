@@ -1,14 +1,14 @@
 package io.apexkv.cli.node;
 
-import io.apexkv.cli.users.UserClient;
-import io.apexkv.kernel.users.EtcdNames;
-import io.apexkv.kernel.users.RoleRow;
-import io.apexkv.etcd.link.ClusterLink;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.node.Deployment.Instance;
+import io.apexkv.cli.users.UserClient;
+import io.apexkv.etcd.link.ClusterLink;
+import io.apexkv.kernel.users.EtcdNames;
+import io.apexkv.kernel.users.RoleRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

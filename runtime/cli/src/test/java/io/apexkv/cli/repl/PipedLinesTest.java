@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.base.Nullable;
 import java.io.ByteArrayInputStream;
@@ -37,6 +38,14 @@ class PipedLinesTest {
         new PipedLines(new ByteArrayInputStream(Arrays.copyOf(text, text.length - 1)));
     assertLine("PUT city K\u00f6ln", lines.next());
     assertThrows(BadLine.class, lines::next, "half a character");
+  }
+
+  @Test
+  void utf16WithoutAMarkIsNamed() throws Exception {
+    byte[] text = "GET city\n".getBytes(StandardCharsets.UTF_16LE);
+    PipedLines lines = new PipedLines(new ByteArrayInputStream(text));
+    assertTrue(
+        String.valueOf(assertThrows(BadLine.class, lines::next).getMessage()).contains("UTF-16"));
   }
 
   @Test

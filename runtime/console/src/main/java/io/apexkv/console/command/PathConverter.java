@@ -30,7 +30,7 @@ public final class PathConverter implements ITypeConverter<Path> {
     if (!text.equals("~") && !text.startsWith("~/")) {
       return requireDecoded(Path.of(text));
     }
-    if (Files.exists(Path.of(text), LinkOption.NOFOLLOW_LINKS)) {
+    if (!Files.notExists(Path.of(text), LinkOption.NOFOLLOW_LINKS)) {
       throw new UserMistake(
           "'" + text + "' means your home directory, but './" + text + "' exists.",
           "Write './" + text + "' to use that, or write the home directory's full path.");

@@ -41,9 +41,16 @@ public final class TextInput {
   private static final Pattern BYTE_ORDER_MARKS = Pattern.compile("(?m)^\uFEFF+");
 
   /** Thrown if the input is not usable text. */
-  public static final class NotText extends IOException {
+  public static sealed class NotText extends IOException {
     NotText(String problem) {
       super(problem);
+    }
+  }
+
+  /** The text exceeds its limit, so nobody knows what the rest is. */
+  public static final class TooLong extends NotText {
+    TooLong(int maxChars) {
+      super("its text is longer than the limit of " + maxChars + " characters");
     }
   }
 
@@ -94,7 +101,7 @@ public final class TextInput {
                   + " mark; expected plain text in UTF-8");
         }
         if (text.length() > maxChars) {
-          throw new NotText("its text is longer than the limit of " + maxChars + " characters");
+          throw new TooLong(maxChars);
         }
       }
     }

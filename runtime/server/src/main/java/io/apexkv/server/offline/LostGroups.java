@@ -1,17 +1,15 @@
 package io.apexkv.server.offline;
 
-import java.util.Optional;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.RepairTracker;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,12 +24,12 @@ public final class LostGroups {
 
   /** By group: the header of its older snapshot, if that is intact. */
   private final Map<Long, Optional<SnapshotHeader>> unloadable = new TreeMap<>();
+
   private final SortedSet<Long> lost = new TreeSet<>();
   private final SortedSet<Long> withCorruptTables = new TreeSet<>();
 
   /** Whether the node has never known another server. */
   private boolean isAlone;
-
 
   LostGroups() {}
 
@@ -49,7 +47,7 @@ public final class LostGroups {
   void evaluate(Kernel kernel, Superblock superblock) {
     isAlone = superblock.voters().size() == 1;
     for (RepairTracker.Open damage : kernel.repairs().open()) {
-      if ( kernel.view(damage.group()).isStateLost()) {
+      if (kernel.view(damage.group()).isStateLost()) {
         lost.add(damage.group());
       }
     }

@@ -254,7 +254,7 @@ public final class CheckCommand implements Callable<Integer> {
       CheckResult result =
           LinearizabilityChecker.check(recorded.history(), recorded.model(), timeLimit());
       return new FileReport.Checked(name, recorded, result, reading.notes());
-    } catch (UnreadableHistoryException e) {
+    } catch (UnreadableHistoryException | TextInput.TooLong e) {
       return new FileReport.Unreadable(name, String.valueOf(e.getMessage()));
     } catch (TextInput.NotText e) {
       return mayBeHistory

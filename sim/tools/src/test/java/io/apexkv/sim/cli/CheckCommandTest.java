@@ -178,6 +178,11 @@ class CheckCommandTest {
     assertEquals(3, check(bomb, Files.writeString(folder.resolve("deep"), json)));
     assertTrue(err.toString().contains("longer than the limit"), err::toString);
     assertTrue(err.toString().contains("nesting depth"), err::toString);
+
+    Path run = Files.createDirectories(folder.resolve("run"));
+    Files.writeString(run.resolve("run1.log"), GOOD);
+    Files.move(bomb, run.resolve("run2.log.gz"));
+    assertEquals(3, check(run), "a file that was not read to its end may be a history");
   }
 
   @Test
