@@ -105,7 +105,7 @@ class ScenarioTeethTest {
                     "true")),
             "term"),
         told("disk-hangs-before-a-segment", TIMES_ONLY_WRITES, "node 1 leads"),
-        checked("torn-write-is-cut", ofMutant(103), "kernel-halt"),
+        told("torn-write-is-cut", ofMutant(103), "node 3 reported damage-found"),
         told("damaged-log-is-not-served", CUTS_WHAT_IS_DAMAGED, "never reported in-doubt"),
         told("damaged-log-heals", KEEPS_NO_POSITION, "never reported"),
         checked("damaged-replicas-do-not-vote", ofMutant(230), "leader-completeness"),
