@@ -1,5 +1,6 @@
 package io.apexkv.cli.offline;
 
+import io.apexkv.kernel.store.superblock.Superblock;
 import static io.apexkv.cli.ApexRun.apex;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,13 +65,18 @@ class OfflineCommandsTest {
     List<String> lines = run.out().lines().toList();
     assertTrue(lines.getFirst().startsWith(name + ", offset 0, "), run::out);
     assertTrue(lines.get(1).startsWith("  These bytes are damaged. Batch 1."), run::out);
-    assertTrue(run.out().contains("\nNode 1 would not start: log file "), run::out);
-    assertTrue(run.out().replace("\n ", "").contains("Leave this node down"), run::out);
+    assertTrue(run.out().contains("\nNode 1 would start"), run::out);
     assertTrue(lines.stream().allMatch(line -> line.length() <= 80), run::out);
     ApexRun json = apex("verify", "--json", copy.toString());
     String damage = "\"damages\":[{\"file\":\"" + name + "\",\"offset\":0,";
     assertTrue(json.out().contains(damage), json::out);
-    assertTrue(json.out().contains("\"wouldStart\":false,\"refusal\":\"log file "), json::out);
+    
+    for (FileId superblock : Superblock.FILES) {
+      flip(copy.resolve(FileNames.of(superblock)), 40);
+      flip(copy.resolve(FileNames.of(superblock)), Superblock.SLOT_BYTES + 40);
+    }
+    apex("verify", copy.toString()).ended(ExitCodes.FAILED).said("would not start").said("Leave this node down");
+    apex("verify", "--json", copy.toString()).printed("\"wouldStart\":false,\"refusal\":\"");
   }
 
   @Test
@@ -170,6 +176,7 @@ class OfflineCommandsTest {
     UsedDirectory.copy(data, copy);
     List<String> all = export(copy, "all.jsonl");
     flip(copy.resolve(snapshot), 350_000);
+    flip(copy.resolve(snapshot), 350_000 + UsedDirectory.PARITY_STRIDE_BYTES);
     List<String> withOlder = export(copy, "older.jsonl");
     long older = UsedDirectory.newestSnapshot(data).id() ^ 1;
     Files.delete(copy.resolve(FileNames.of(new FileId(FileId.Kind.SNAPSHOT, older))));

@@ -112,7 +112,6 @@ class DirectoryCheckTest {
     assertTrue(what.startsWith(DamagedRange.DAMAGED + ". Batch 1."), what);
     assertTrue(what.contains(" of group 1"), what);
     assertNull(check.refusal());
-    assertTrue(check.hasHoles() || check.loss() != null);
   }
 
   /** The other snapshot is written over next. */
@@ -129,8 +128,12 @@ class DirectoryCheckTest {
   @Test
   void aLostSnapshotStopsOnlyItsGroup() throws Exception {
     FileId newest = UsedDirectory.newestSnapshot(directory);
-    flip(new FileId(FileId.Kind.SNAPSHOT, newest.id() ^ 1), 200_000);
-    for (long offset : new long[] {200_000, 20}) {
+    FileId older = new FileId(FileId.Kind.SNAPSHOT, newest.id() ^ 1);
+    flip(older, 200_000);
+    flip(older, 200_000 + UsedDirectory.PARITY_STRIDE_BYTES);
+    flip(newest, 200_000);
+    assertEquals(List.of(), check().lostGroups().groups(), "parity repairs one block");
+    for (long offset : new long[] {200_000 + UsedDirectory.PARITY_STRIDE_BYTES, 20}) {
       flip(newest, offset);
       DirectoryCheck check = check();
       assertNull(check.refusal());

@@ -20,6 +20,9 @@ import java.util.Objects;
 /** The data directory of a node that has run: with several log segments and snapshots. */
 public final class UsedDirectory {
 
+  /** Two blocks of a snapshot that are so far apart share a parity block, which repairs only one. */
+  public static final int PARITY_STRIDE_BYTES = 64 * 4096;
+
   /** Files of a log, and what a group's two snapshots are in. */
   private static final int SEGMENTS = 3;
 
