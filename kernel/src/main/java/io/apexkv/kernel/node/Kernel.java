@@ -403,11 +403,6 @@ public final class Kernel implements Inputs {
     return life.bootId();
   }
 
-  /** Whether group 0 has begun on this node. */
-  public boolean hasMapGroup() {
-    return groups.find(ClusterMap.GROUP) != null;
-  }
-
   /** The newest map of the cluster that this node has. */
   public ClusterMap map() {
     return replicas.maps.map();
