@@ -171,7 +171,7 @@ public final class ChaosCommand extends ApexCommand {
       description =
           "Injects a bug into half of the clients, so the run must fail. With"
               + " retry-under-new-session they retry a write of unknown outcome in another"
-              + " session, so it may be applied twice. ")
+              + " session, so it may be applied twice.")
   private @Nullable ClientBug bug;
 
   @Override

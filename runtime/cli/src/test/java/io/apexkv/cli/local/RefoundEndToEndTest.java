@@ -81,7 +81,7 @@ class RefoundEndToEndTest extends LocalClusterFixture {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theLossOfUsersStoresATableThatAdmitsNoAnonymousClient(boolean losesAll) throws IOException {
-    apex("up --secure --segment-bytes 4m --memory 128m ", "--ports", Ports.someFree(1).toString())
+    apex("up --secure --segment-bytes 4m --memory 128m", "--ports", Ports.someFree(1).toString())
         .ended(0);
     apex("user grant default admin").ended(0);
     apex("user revoke default admin").ended(0);

@@ -1,6 +1,5 @@
 package io.apexkv.cli.offline;
 
-import io.apexkv.kernel.store.superblock.Superblock;
 import static io.apexkv.cli.ApexRun.apex;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.offline.UsedDirectory;
@@ -70,12 +70,15 @@ class OfflineCommandsTest {
     ApexRun json = apex("verify", "--json", copy.toString());
     String damage = "\"damages\":[{\"file\":\"" + name + "\",\"offset\":0,";
     assertTrue(json.out().contains(damage), json::out);
-    
+
     for (FileId superblock : Superblock.FILES) {
       flip(copy.resolve(FileNames.of(superblock)), 40);
       flip(copy.resolve(FileNames.of(superblock)), Superblock.SLOT_BYTES + 40);
     }
-    apex("verify", copy.toString()).ended(ExitCodes.FAILED).said("would not start").said("Leave this node down");
+    apex("verify", copy.toString())
+        .ended(ExitCodes.FAILED)
+        .said("would not start")
+        .said("Leave this node down");
     apex("verify", "--json", copy.toString()).printed("\"wouldStart\":false,\"refusal\":\"");
   }
 

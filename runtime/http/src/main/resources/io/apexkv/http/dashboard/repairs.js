@@ -1,4 +1,4 @@
-// Damage, repairs and scrubs on the card of a node. 
+// Damage, repairs and scrubs on the card of a node.
 import { diskUsage } from "./disk.js";
 import { bytes, count, duration, element, whole } from "./text.js";
 

@@ -163,7 +163,8 @@ class DirectoryCheckTest {
     }
     assertNull(check().superblock());
     assertNotNull(check().refusal());
-    assertEquals(List.of(Superblock.FILE, Superblock.FILE,  Superblock.SECOND_FILE, Superblock.SECOND_FILE),
+    assertEquals(
+        List.of(Superblock.FILE, Superblock.FILE, Superblock.SECOND_FILE, Superblock.SECOND_FILE),
         check().damages().stream().map(DamagedRange::file).toList());
   }
 

@@ -1,6 +1,5 @@
 package io.apexkv.server.offline;
 
-import java.util.Set;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.store.superblock.LogFiles;
@@ -13,14 +12,16 @@ import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** The data directory of a node that has run: with several log segments and snapshots. */
 public final class UsedDirectory {
 
-  /** Two blocks of a snapshot that are so far apart share a parity block, which repairs only one. */
+  /**
+   * Two blocks of a snapshot that are so far apart share a parity block, which repairs only one.
+   */
   public static final int PARITY_STRIDE_BYTES = 64 * 4096;
 
   /** Files of a log, and what a group's two snapshots are in. */
