@@ -23,7 +23,7 @@
 
     <clojure.version>1.12.8</clojure.version>
     <clojure.tools.cli.version>1.4.256</clojure.tools.cli.version>
-    <clojure.tools.logging.version>1.3.1</clojure.tools.logging.version>
+    <clojure.tools.logging.version>1.3.2</clojure.tools.logging.version>
   </properties>
 
   <dependencies>

@@ -5,8 +5,8 @@
   ;; Runs on a JDK 25, as the Java client does. That is in the local Maven repository after
   ;; ./mvnw -Dfast -pl clients/java -am install
   :dependencies [[org.clojure/clojure "1.12.8"]
-                 [jepsen "0.3.7"]
-                 [io.etcd/jetcd-core "0.8.8"]]
+                 [jepsen "0.3.17"]
+                 [io.etcd/jetcd-core "0.8.7"]]
   ;; ./run disables this profile, and uses the checkout's client.
   :profiles {:provided {:dependencies [[io.apexkv/apexkv-client "0.4.0"]]}}
   :source-paths ["src"]

@@ -148,7 +148,6 @@
   db/Primary
   (setup-primary! [_ test node]
     (when (:groups test)
-      ;; Rejected until the new cluster has reached level 3.
       (util/await-fn #(apex! test [:server :policy :--cross-partition-transactions
                                    :--servers (str (client/address test node) ":" hosts/port)])
                      {:log-message "enabling cross-partition transactions", :retry-interval 1000, :timeout 60000})))

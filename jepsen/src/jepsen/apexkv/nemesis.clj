@@ -218,13 +218,19 @@
 
 ;; Processes, and the clocks of whole machines: Jepsen's own
 
-(defn- process-packages [{:keys [db nemesis-interval nemesis-faults]}]
-  (for [fault [:kill :pause] :when (nemesis-faults fault)]
+(def ^:private process-targets
+  {:kill  [:one :minority :majority :primaries :all]
+   :pause [:one :minority :majority :primaries]})
+
+(defn- process-packages
+  "Jepsen 0.3.17 reads the targets of pauses from the option :kill too. So both options have the targets of the package's own fault."
+  [{:keys [db nemesis-interval nemesis-faults]}]
+  (for [[fault targets] process-targets :when (nemesis-faults fault)]
     (combined/db-package {:db       db
                           :faults   #{fault}
                           :interval nemesis-interval
-                          :kill     {:targets [:one :minority :majority :primaries :all]}
-                          :pause    {:targets [:one :minority :majority :primaries]}})))
+                          :kill     {:targets targets}
+                          :pause    {:targets targets}})))
 
 (defn- one-db-nemesis
   "Kills and pauses come in packages of their own, so that neither waits for the other, but there is one nemesis for both."

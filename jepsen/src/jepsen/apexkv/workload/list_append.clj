@@ -27,7 +27,8 @@
                            :consistency-models [:strict-serializable]})
         [touched run] (finals/touched txn/key-of txn/txn-op)]
     (-> test
-        (update :generator (partial gen/map (partial suited opts)))
+        ;; gen/map inspects the arities of its function, so that must not be a partial.
+        (update :generator (partial gen/map #(suited opts %)))
         (update :checker with-progress-checks opts)
         (assoc :client          (client/client run)
                :final-generator (finals/generator (fn [k] {:f :txn, :value [[:r k nil]]}) #(deref touched))

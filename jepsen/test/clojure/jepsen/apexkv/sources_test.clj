@@ -61,6 +61,14 @@
     (is (= [:away] ((resolve 'jepsen.db/start!) db {} "n2")))
     (is (= [:away] ((resolve 'jepsen.db/start!) db {} "n3")))))
 
+(deftest only-kills-target-all-nodes-whichever-option-jepsen-reads
+  (stand-ins/make! (used))
+  (let [packages (requiring-resolve 'jepsen.apexkv.nemesis/process-packages)
+        options  (with-redefs-fn {(resolve 'jepsen.nemesis.combined/db-package) identity}
+                   #(vec (packages {:nemesis-faults #{:kill :pause}})))]
+    (is (= {#{:kill} [:all :all], #{:pause} [nil nil]}
+           (into {} (for [one options] [(:faults one) (map #(some #{:all} (:targets (one %))) [:kill :pause])]))))))
+
 (deftest pure-namespaces-need-nothing-that-is-not-there
   (doseq [library '[options outcomes final_reads store txn hosts grudges scripts evidence clocks absence membership fencing changes
                     convergence corruption preload]
