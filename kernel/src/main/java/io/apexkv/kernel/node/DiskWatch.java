@@ -94,11 +94,10 @@ final class DiskWatch implements DiskRoom {
     return Math.max(plan.isFull() ? RoomLevel.SHORT : RoomLevel.ENOUGH, segmentLevel());
   }
 
-  /** Whether the last segment refuses writes only until a snapshot that advances frees a file. */
+  /** Whether the last segment refuses writes only until it gets a file that a snapshot frees. */
   boolean awaitsFile(long nowNanos) {
     return segmentLevel() > (plan.isFull() ? RoomLevel.SHORT : RoomLevel.ENOUGH)
-        && snapshots.isSaving()
-        && snapshots.willFreeLog(nowNanos);
+        && (wal.awaitsSuperblock() || (snapshots.isSaving() && snapshots.willFreeLog(nowNanos)));
   }
 
   private int segmentLevel() {

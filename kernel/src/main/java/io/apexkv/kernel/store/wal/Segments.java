@@ -183,6 +183,11 @@ final class Segments {
     return full;
   }
 
+  /** Whether a superblock that changes the log's files is being written. */
+  boolean isRecording() {
+    return recordingVersion != 0;
+  }
+
   /**
    * How long the log may be as far as the disk is concerned: one of the files that it can have is
    * for the next segment. If that has none, or if files must go, the log should give up all that it

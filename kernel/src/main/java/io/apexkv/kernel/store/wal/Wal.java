@@ -245,6 +245,11 @@ public final class Wal implements LogGauge {
     return segments != null && segments.isFull();
   }
 
+  /** Whether the log {@link #isFull} only until a superblock has recorded its next file. */
+  public boolean awaitsSuperblock() {
+    return isFull() && segments().isRecording();
+  }
+
   /** Bytes that the last segment still takes. */
   public long roomBytes() {
     return Sectors.payloadCapacity(segmentBytes - (underWay ? next.end() : last.end()));
