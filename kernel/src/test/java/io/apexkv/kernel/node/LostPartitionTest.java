@@ -98,8 +98,9 @@ final class LostPartitionTest {
   }
 
   @Test
-  void withMoreThanABatchOfThemTheOtherPartitionsTakeWritesUntilTheLogIsFull() {
+  void ifTheyCannotBeParkedTheOtherPartitionsTakeWritesUntilTheLogIsFull() {
     loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
+    survivor.refusesParking = true;
     String answer = writeUntilRefused();
     assertTrue(answer.contains("the log reached its budget"), answer);
   }
@@ -158,6 +159,7 @@ final class LostPartitionTest {
   @Test
   void refoundingFreesTheFullLog() {
     loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
+    survivor.refusesParking = true;
     assertTrue(writeUntilRefused().contains("the log reached its budget"));
     MiniClient client = operator.client(survivor.node);
     do { // deletions get more room

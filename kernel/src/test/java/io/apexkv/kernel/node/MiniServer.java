@@ -50,6 +50,9 @@ final class MiniServer extends BareHost {
   /** So many more tables find room. */
   int tableSyncsUntilFull = Integer.MAX_VALUE;
 
+  /** While set, no file for parked entries can be made. */
+  boolean refusesParking;
+
   /** A larger file can't be made. */
   long largestFileBytes = Long.MAX_VALUE;
 
@@ -224,7 +227,8 @@ final class MiniServer extends BareHost {
 
   @Override
   public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
-    if (sizeBytes > Math.min(largestFileBytes, diskBytes - usedBytes())) {
+    if (sizeBytes > Math.min(largestFileBytes, diskBytes - usedBytes())
+        || (refusesParking && file.kind() == FileId.Kind.PARKED)) {
       refuse(ticket);
     } else {
       done(ticket, null, 0, () -> files.put(file, filled(content, (int) sizeBytes)));

@@ -441,9 +441,12 @@ class QuorumHistoryTest {
     cluster.healAll();
     assertEquals("OK", operator.ask(3, new MapChange.DropKeyspace(old.row().id())));
     KeyspaceSettings settings = new KeyspaceSettings("carts", 3, 2, 2, true, 500);
-    assertEquals("OK", operator.ask(3, new MapChange.CreateKeyspace(settings)));
+    MapChange create = new MapChange.CreateKeyspace(settings);
+    MiniClient.assertBegins("REFUSED: server 1 does not answer", operator.ask(3, create));
     restart(1);
     restart(2);
+    cluster.run(500);
+    assertEquals("OK", operator.ask(3, create));
     cluster.run(2000);
     assertAll(old, 1, "-");
     assertEquals(0, old.sum(Holding::keys) + old.sum(Holding::hints));

@@ -70,6 +70,7 @@ class QuorumTroubleTest {
     cluster.wallAheadMillis = HOUR_MILLIS;
     cluster.run(100);
     assertEquals("-", carts.put(1, "a", "from the future"));
+    cluster.lose(PeerFrame.APPEND); // so no map tells the servers to stamp ahead of their clocks
     cluster.wallAheadMillis = 0;
     cluster.run(100);
     assertContains("has this key with a stamp more than a minute newer", carts.put(1, "a", "v"));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 final class RestoredDirectoryTest {
 
+  private static final int FLAGS_OF_LEVELS = 16 | 256 | 32_768;
   private static final FileId SNAPSHOT = SnapshotFiles.file(1, 0);
   private static final SnapshotHeader HEADER = SnapshotHeader.empty(1, 9, 4).restored();
   private static final List<Superblock.HardState> ROWS = List.of(new Superblock.HardState(1, 4, 0));
@@ -79,10 +80,11 @@ final class RestoredDirectoryTest {
   }
 
   @Test
-  void aDirectoryThatAReleaseHasRestoredIsRefused() {
+  void aDirectoryThatWasRestoredAtLevel0IsRefused() {
     MiniCluster cluster = new MiniCluster(1, 1);
     MiniServer server = cluster.server(1);
-    install(server, Superblock.formatted(server.config.cluster(), 1, 1).withHardStates(ROWS));
+    Superblock formatted = Superblock.formatted(server.config.cluster(), 1, 1);
+    install(server, formatted.without(FLAGS_OF_LEVELS).withHardStates(ROWS));
     server.boot();
     cluster.run(50);
     assertTrue(server.halted.contains("restore its directory again"), server.halted);

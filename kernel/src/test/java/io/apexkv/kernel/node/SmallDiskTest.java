@@ -8,6 +8,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.ForwardingEngine;
+import io.apexkv.kernel.store.superblock.Superblock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -208,7 +209,7 @@ final class SmallDiskTest {
   /** A program that knows nothing of its disk lets the log take all of it. */
   @Test
   void aLogThatHasTakenTheWholeDiskGivesItsFilesBack() {
-    only.diskBytes = DISK_BYTES + (100 << 10);
+    only.diskBytes = DISK_BYTES + Superblock.FILE_BYTES + (100 << 10);
     only.hidesRoom = true;
     for (int i = 0; put(i % 30).equals("OK"); i++) {
       assertTrue(i < 2_000, "the disk is never full");
@@ -234,7 +235,7 @@ final class SmallDiskTest {
     cluster.run(10);
 
     assertEquals(
-        "DISK_FAILURE: the disk is too small: it has 393216 bytes free, but a node needs 786432 for"
+        "DISK_FAILURE: the disk is too small: it has 393216 bytes free, but a node needs 851968 for"
             + " two log segments and empty snapshots. Make room, or lower --segment-bytes",
         only.halted);
     assertEquals(0, only.bytesOf(FileId.Kind.WAL));

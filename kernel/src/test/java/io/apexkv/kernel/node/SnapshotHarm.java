@@ -1,6 +1,7 @@
 package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -16,13 +17,14 @@ enum SnapshotHarm {
 
   private static final int PAYLOAD = 4096;
 
-  /** Does it; returns the file. */
+  /** Does it, and erases the parity that would undo it. Returns the file. */
   FileId strike(MiniServer server, long group) {
     FileId file = server.kernel.snapshots().files().newestFile(group);
     byte[] bytes = Objects.requireNonNull(server.files.get(file));
     long payloadBytes =
         Objects.requireNonNull(server.kernel.snapshots().newest(group)).payloadBytes();
     int middle = PAYLOAD + (int) (payloadBytes / 2 & -512);
+    Arrays.fill(bytes, (int) SnapshotWriter.fileBytes(payloadBytes), bytes.length, (byte) 0);
     switch (this) {
       case FLIPPED -> bytes[middle] ^= 1;
       case ZEROED -> Arrays.fill(bytes, middle, middle + 512, (byte) 0);

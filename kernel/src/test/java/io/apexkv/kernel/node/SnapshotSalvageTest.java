@@ -129,7 +129,13 @@ final class SnapshotSalvageTest {
     byte[] bytes = Objects.requireNonNull(server.files.get(files.newestFile(1)));
     int end = (int) files.usedBytes(files.newestFile(1));
     Arrays.fill(bytes, end, bytes.length, (byte) 0);
-    int block = offset.applyAsInt(new String(bytes, 0, end, ISO_8859_1)) & -BLOCK;
+    StringBuilder text = new StringBuilder(); // without the stamps, which may split a key
+    for (int sector = 0; sector < end; sector += Sectors.SECTOR_BYTES) {
+      text.append(new String(bytes, sector, Sectors.PAYLOAD_BYTES, ISO_8859_1));
+    }
+    int at = offset.applyAsInt(text.toString());
+    assertTrue(at >= 0, "the snapshot has the item");
+    int block = (at / Sectors.PAYLOAD_BYTES * Sectors.SECTOR_BYTES) & -BLOCK;
     Arrays.fill(bytes, block, block + BLOCK, (byte) 0);
   }
 
@@ -364,9 +370,14 @@ final class SnapshotSalvageTest {
   @ValueSource(ints = {0, 1_000})
   void aDestroyedManifestCostsNoWriteInTables(int keyPadding) {
     start(3, true);
-    while (cluster.elect(1).node != 1) {
-      cluster.restart(leader());
+    if (cluster.elect(1).node != 1) {
+      MiniClient.Payload toFirst = new MiniClient.Payload().u64(1).u64(1);
+      MiniClient client = operator.client(leader().node);
+      cluster.await( // it is BUSY for a while after an election
+          () -> client.ask(ClientCommand.TRANSFER_LEADER, toFirst).equals("OK"), "the transfer");
+      cluster.await(() -> cluster.leader(1) == cluster.server(1), "its end");
     }
+    assertEquals(1, cluster.elect(1).node);
     MiniHistory history = new MiniHistory(cluster, 0);
     cluster.kill(cluster.server(3));
     for (int round = 0; round < 3; round++) {
@@ -699,10 +710,12 @@ final class SnapshotSalvageTest {
   }
 
   private static int blockOfOnlyMemberships(String file) {
-    for (int at = 2 * BLOCK; at + 2 * BLOCK <= file.length(); at += BLOCK) {
-      String withNeighbors = // an item may cross the end of a block, or a sector's stamp
-          file.substring(at - 512, at + BLOCK + 512).replaceAll("(?s)(.{496}).{16}", "$1");
-      if (file.substring(at, at + BLOCK).contains(prefix(4))
+    int sector = Sectors.PAYLOAD_BYTES;
+    int block = BLOCK / Sectors.SECTOR_BYTES * sector;
+    for (int at = 2 * block; at + 2 * block <= file.length(); at += block) {
+      // An item may cross the end of a block.
+      String withNeighbors = file.substring(at - sector, at + block + sector);
+      if (file.substring(at, at + block).contains(prefix(4))
           && Stream.of("permanent", prefix(1), prefix(16)).noneMatch(withNeighbors::contains)) {
         return at;
       }

@@ -102,7 +102,8 @@ class RebalancerPropertiesTest {
     assertEquals(members(model), model.map.servers(), "all others are gone");
     int count = model.map.servers().size();
     assertEquals(count, model.map.assignment(0).target().size());
-    assertEquals(Math.min(5, count - (count + 1) % 2), model.voters(0).size());
+    int maxVoters = isSaferWithThree(model.map.servers()) ? 3 : 5;
+    assertEquals(Math.min(maxVoters, count - (count + 1) % 2), model.voters(0).size());
     for (Assignment partition : model.map.partitions()) {
       int copies = model.map.policy().copies();
       assertEquals(copies, partition.target().size());
@@ -125,6 +126,17 @@ class RebalancerPropertiesTest {
       assertFalse(model.plan(), "a restart changes nothing");
       model.seems(server.id(), Liveness.READY);
     }
+  }
+
+  /** Whether all servers but two share a zone, which would then have three of five voters. */
+  private static boolean isSaferWithThree(List<ServerRow> servers) {
+    for (ServerRow server : servers) {
+      List<ServerRow> others = servers.stream().filter(each -> !each.isInZoneOf(server)).toList();
+      if (others.size() == 2 && !others.getFirst().isInZoneOf(others.getLast())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void checkZones(MapModel model, Assignment partition) {

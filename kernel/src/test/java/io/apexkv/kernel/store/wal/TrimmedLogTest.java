@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFile;
@@ -92,7 +93,7 @@ class TrimmedLogTest {
   }
 
   @Test
-  void aFirstSegmentWithoutItsFirstBatchIsALoss() {
+  void aFirstSegmentWithoutItsFirstBatchIsDamage() {
     trim(node.disk, 2, 2, 3, 1);
     byte[] second = node.disk.segment(2);
     byte[] whole = second.clone();
@@ -102,7 +103,9 @@ class TrimmedLogTest {
     assertLoss();
     System.arraycopy(whole, 0, second, 0, whole.length);
     trim(node.disk, 2, 3, 2, 1); // another segment's file
-    assertLoss();
+    WalNode misled = WalNode.boot(node.disk, config);
+    assertEquals(HaltReason.DAMAGE, misled.haltReason);
+    assertTrue(misled.haltMessage.contains("a header of another place"), misled.haltMessage);
   }
 
   private void assertLoss() {
