@@ -140,8 +140,6 @@ public enum Knob {
   EXPIRY_CHECK_KEYS(256),
   /** Leased keys and locks that are collected from the tables at once. */
   LEASE_BATCH_KEYS(1024),
-  /** Table data that a backup merges in one flush. */
-  BACKUP_BYTES(1 << 20),
   /** Changes that a backup has not fetched yet. Beyond this, its capture ends. */
   BACKUP_BACKLOG_BYTES(256 << 20),
 

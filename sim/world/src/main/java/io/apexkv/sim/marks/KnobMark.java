@@ -44,8 +44,7 @@ public record KnobMark(Knob knob) implements Mark {
   @Override
   public int withinSeeds() {
     return switch (knob) {
-      case BACKUP_BYTES,
-          REPAIR_LARGE_LOSS_BYTES,
+      case REPAIR_LARGE_LOSS_BYTES,
           NODE_WATCHES,
           QUORUM_RESPONSE_QUEUE,
           TTL_RESET_OUTAGES,
@@ -122,8 +121,7 @@ public record KnobMark(Knob knob) implements Mark {
           RANGE_COMPACTION_SKIPS,
           TOMBSTONE_EVICTION_QUEUE,
           REPAIR_EVICTED_TOMBSTONES,
-          RANGE_TOMBSTONE_BYTES,
-          BACKUP_BYTES ->
+          RANGE_TOMBSTONE_BYTES ->
           Needs.TABLES;
       case INDEX_SEARCH_TABLES, INDEX_SEARCH_BLOCKS ->
           Needs.TABLES.and(Needs.TRANSACTIONS.or(quorum));

@@ -17,10 +17,11 @@ public final class ScenarioReader {
   private static final String STORED_BY_CAMPAIGN = "\n# build: ";
 
   /**
-   * The lines of such a plan that set up a level below 4. Stored data opens, so they are skipped.
+   * The lines of such a plan that only older releases know. Stored data opens, so they are skipped.
    */
-  private static final Pattern OLD_LEVEL =
-      Pattern.compile("(?m)^(level [0-3]|fault upgrade (?!.* magnitude [45]\\b).*)$");
+  private static final Pattern OBSOLETE_LINE =
+      Pattern.compile(
+          "(?m)^(level [0-3]|knob backup-bytes .*|fault upgrade (?!.* magnitude [45]\\b).*)$");
 
   private final String file;
   private final List<String> story = new ArrayList<>();
@@ -45,7 +46,8 @@ public final class ScenarioReader {
    */
   public static Scenario read(String file, String text) {
     boolean isStored = text.contains(STORED_BY_CAMPAIGN);
-    return new ScenarioReader(file).read(isStored ? OLD_LEVEL.matcher(text).replaceAll("") : text);
+    return new ScenarioReader(file)
+        .read(isStored ? OBSOLETE_LINE.matcher(text).replaceAll("") : text);
   }
 
   private Scenario read(String text) {

@@ -44,7 +44,7 @@ class PlanScenarioTest {
   @Test
   void aFailureThatAnOldCampaignStoredRunsAtTheCurrentLevel() {
     String story = "# Shrunk from seed 1.\n";
-    String old = "level 3\nfault upgrade on 1 from 1s until 2s magnitude 2\n";
+    String old = "level 3\nknob backup-bytes 7\nfault upgrade on 1 from 1s until 2s magnitude 2\n";
     String faults = "fault crash on 2 from 1s\nfault upgrade on 3 from 2s magnitude 5\n";
     String build = "\n# build: 18f3eeaf46a23dff (commit 7ab976951523)\n";
     assertEquals(read(story + faults), read(story + old + faults + build));
