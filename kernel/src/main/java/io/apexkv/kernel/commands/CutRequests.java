@@ -10,7 +10,6 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.replica.GroupService;
-import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -33,7 +32,6 @@ public final class CutRequests implements CommandHandler {
   private final Lifecycle life;
   private final Answers answers;
   private final Routes routes;
-  private final MapService maps;
   private final WritePause pause;
   private final ChangeCaptures captures;
 
@@ -44,14 +42,12 @@ public final class CutRequests implements CommandHandler {
       Admission admission,
       Answers answers,
       Routes routes,
-      MapService maps,
       WritePause pause) {
     groups = config.groups();
     this.clock = clock;
     this.life = life;
     this.answers = answers;
     this.routes = routes;
-    this.maps = maps;
     this.pause = pause;
     captures = new ChangeCaptures(config.memory(), config.knobs(), admission, answers);
   }

@@ -8,7 +8,6 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.repair.QuorumBlockRepair;
 import io.apexkv.kernel.repair.Salvages;
 import io.apexkv.kernel.replica.GroupService;
-import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.Salvage;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -22,21 +21,14 @@ public final class SalvageRequests implements CommandHandler {
   private final int maxBytes;
   private final Answers answers;
   private final Routes routes;
-  private final MapService maps;
   private final Salvages salvages;
   private final QuorumBlockRepair copies;
 
   public SalvageRequests(
-      Limits limits,
-      Answers answers,
-      Routes routes,
-      MapService maps,
-      Salvages salvages,
-      QuorumBlockRepair copies) {
+      Limits limits, Answers answers, Routes routes, Salvages salvages, QuorumBlockRepair copies) {
     maxBytes = 2 * limits.maxValueBytes() + Limits.MAX_KEY_BYTES; // like the longest CAS
     this.answers = answers;
     this.routes = routes;
-    this.maps = maps;
     this.salvages = salvages;
     this.copies = copies;
   }

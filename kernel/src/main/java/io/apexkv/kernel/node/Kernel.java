@@ -133,7 +133,7 @@ public final class Kernel implements Inputs {
     groups = raft.groups;
     clients = new ClientSubsystem(node, raft);
     replicas = new ReplicaSubsystem(node, storage, raft, clients, engines);
-    repair = new RepairSubsystem(node, storage, raft, replicas, events);
+    repair = new RepairSubsystem(node, storage, raft, replicas);
     cluster = new ClusterSubsystem(node, storage, raft, replicas, level, events);
     frontend = new RequestSubsystem(node, storage, raft, clients, replicas, repair, cluster);
     clocks = new ClockOffsetSaver(groups, wal);

@@ -20,7 +20,6 @@ import io.apexkv.kernel.repair.Salvages;
 import io.apexkv.kernel.repair.ScrubScheduler;
 import io.apexkv.kernel.repair.StateRepair;
 import io.apexkv.kernel.replica.MapService;
-import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.scrub.Scrubber;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Wal;
@@ -41,11 +40,7 @@ final class RepairSubsystem {
   private final Wal wal;
 
   RepairSubsystem(
-      NodeContext node,
-      StorageSubsystem storage,
-      RaftSubsystem raft,
-      ReplicaSubsystem replicas,
-      Halt halt) {
+      NodeContext node, StorageSubsystem storage, RaftSubsystem raft, ReplicaSubsystem replicas) {
     Config config = node.config();
     KernelClock clock = node.clock();
     RepairTracker repairs = node.repairs();
@@ -86,15 +81,14 @@ final class RepairSubsystem {
             stateRepair,
             repairs);
     ranges =
-        new RangeRepair(
-            config, groups, wal, maps, storage.lsm, outbox, stateRepair, transfers, repairs);
+        new RangeRepair(config, groups, maps, storage.lsm, outbox, stateRepair, transfers, repairs);
     ConsistencyCheckScheduler passes =
-        new ConsistencyCheckScheduler(config, clock, replicas.services, maps);
+        new ConsistencyCheckScheduler(config, clock, replicas.services);
     scrubs =
         new ScrubScheduler(
             clock,
             new Scrubber(config, storage.disk, wal, snapshots.files(), storage.lsm, repairs),
-            new LogRepair(config.timing(), groups, wal, snapshots, stateRepair, repairs, halt),
+            new LogRepair(config.timing(), groups, wal, snapshots, stateRepair, repairs),
             passes,
             new ConsistencyChecker(config, groups, outbox, stateRepair, repairs, passes));
     replicas.services.onCheck(scrubs.digests());

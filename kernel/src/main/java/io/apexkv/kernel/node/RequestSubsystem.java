@@ -120,7 +120,7 @@ final class RequestSubsystem {
     watches =
         new WatchService(
             config, clock, life, admission, answers, clients.replies, routes, replicas.histories);
-    cuts = new CutRequests(config, clock, life, admission, answers, routes, maps, replicas.pause);
+    cuts = new CutRequests(config, clock, life, admission, answers, routes, replicas.pause);
     entitlements = new ConnectionPermissions(users, admission, clients.order, watches);
     steps = new StepCalls(config.timing(), clock, services, clients.link);
     clients.forwardAnswers.onLoopback(steps::answered);
@@ -160,7 +160,7 @@ final class RequestSubsystem {
                 repair::corruptRanges,
                 new TxnReporter(config.groups(), services, coordinator, admission),
                 repair.scrubs::demand),
-            new SalvageRequests(limits, answers, routes, maps, repair.salvages, repair.copies),
+            new SalvageRequests(limits, answers, routes, repair.salvages, repair.copies),
             new Descriptions(
                 config,
                 clock,

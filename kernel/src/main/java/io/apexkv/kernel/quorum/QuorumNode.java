@@ -99,7 +99,7 @@ public final class QuorumNode {
         new StampClock(
             config.node(), () -> copyMap.map().keyspaces().stampMillis(clock.wallMillis()));
     registers = new Registers(engine, stamps::see, log::isReady);
-    tombstones = new TombstoneAdmission(config.limits(), copyMap, log, registers);
+    tombstones = new TombstoneAdmission(config.limits(), log, registers);
     out = new RowWriter(config, outbox);
     neighbours = new Neighbours(config, clock, stamps, copyMap, out);
     CallPlan plan = new CallPlan(config.timing(), clock, stamps, neighbours);

@@ -16,7 +16,6 @@ final class TombstoneAdmission {
   /** Clients may still add a log segment's size of such tombstones, divided by this. */
   private static final int ALLOWANCE_DIVISOR = 64;
 
-  private final PlacementView copyMap;
   private final LocalLog log;
   private final Registers registers;
   private final long allowanceBytes;
@@ -24,8 +23,7 @@ final class TombstoneAdmission {
   /** {@link Registers#absentKeyTombstoneBytes} when the disk last had free space. */
   private long baselineBytes;
 
-  TombstoneAdmission(Limits limits, PlacementView copyMap, LocalLog log, Registers registers) {
-    this.copyMap = copyMap;
+  TombstoneAdmission(Limits limits, LocalLog log, Registers registers) {
     this.log = log;
     this.registers = registers;
     allowanceBytes = limits.walSegmentBytes() / ALLOWANCE_DIVISOR;

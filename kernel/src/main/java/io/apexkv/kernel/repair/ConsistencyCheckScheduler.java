@@ -10,7 +10,6 @@ import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;
-import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.state.PageDigest;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
@@ -46,7 +45,6 @@ public final class ConsistencyCheckScheduler {
   private final Timing timing;
   private final KernelClock clock;
   private final GroupServices services;
-  private final MapService maps;
 
   /** Indexed by group, from 1, like the timers. */
   private final Pass[] passes;
@@ -54,13 +52,11 @@ public final class ConsistencyCheckScheduler {
   private final TimerQueue timers = new TimerQueue();
   private boolean isAnyDemanded;
 
-  public ConsistencyCheckScheduler(
-      Config config, KernelClock clock, GroupServices services, MapService maps) {
+  public ConsistencyCheckScheduler(Config config, KernelClock clock, GroupServices services) {
     knobs = config.knobs();
     timing = config.timing();
     this.clock = clock;
     this.services = services;
-    this.maps = maps;
     passes = new Pass[config.groups() + 1];
     for (int group = 0; group < passes.length; group++) {
       passes[group] = new Pass();

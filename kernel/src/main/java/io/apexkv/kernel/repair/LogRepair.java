@@ -11,7 +11,6 @@ import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.log.EntryRef;
-import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.LogSalvage;
@@ -34,7 +33,6 @@ public final class LogRepair {
   private final Snapshots snapshots;
   private final StateRepair stateRepair;
   private final RepairTracker repairs;
-  private final Halt halt;
   private final long pauseNanos;
 
   /** The repair can progress while every group can cover its corrupt entries. */
@@ -50,14 +48,12 @@ public final class LogRepair {
       Wal wal,
       Snapshots snapshots,
       StateRepair stateRepair,
-      RepairTracker repairs,
-      Halt halt) {
+      RepairTracker repairs) {
     this.groups = groups;
     this.wal = wal;
     this.snapshots = snapshots;
     this.stateRepair = stateRepair;
     this.repairs = repairs;
-    this.halt = halt;
     pauseNanos = timing.heartbeatNanos();
     stallDetector = new StallDetector(timing);
   }

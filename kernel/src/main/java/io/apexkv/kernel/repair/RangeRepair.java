@@ -21,7 +21,6 @@ import io.apexkv.kernel.store.lsm.GapPatch;
 import io.apexkv.kernel.store.lsm.GroupRepair;
 import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.store.lsm.RangePage;
-import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
@@ -69,7 +68,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
 
   private final Config config;
   private final Groups groups;
-  private final Wal wal;
   private final MapService maps;
   private final LsmStore lsm;
   private final Outbox outbox;
@@ -85,7 +83,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
   public RangeRepair(
       Config config,
       Groups groups,
-      Wal wal,
       MapService maps,
       LsmStore lsm,
       Outbox outbox,
@@ -94,7 +91,6 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
       RepairTracker repairs) {
     this.config = config;
     this.groups = groups;
-    this.wal = wal;
     this.maps = maps;
     this.lsm = lsm;
     this.outbox = outbox;

@@ -23,6 +23,7 @@ public enum FeatureGate {
   private final int level;
   private final Source source;
 
+  @SuppressWarnings("UnusedMethod") // between a release and the first feature of the next level
   FeatureGate(int level, Source source) {
     this.level = level;
     this.source = source;

@@ -10,7 +10,6 @@ import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.kernel.wire.VoteAnswer;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -50,7 +49,7 @@ final class LaggingMapTest {
   }
 
   private static ByteBuffer withBodyOf(int bytes, ByteBuffer frame) {
-    return ByteBuffer.wrap(Arrays.copyOf(frame.array(), BODY + bytes));
+    return MiniServer.copy(frame, 0, BODY + bytes);
   }
 
   @AfterEach

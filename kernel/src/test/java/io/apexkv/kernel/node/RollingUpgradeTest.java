@@ -133,7 +133,8 @@ final class RollingUpgradeTest {
   @Test
   void noLevelBelowTheOldestCanBeHeld() {
     var refusal = assertThrows(IllegalArgumentException.class, () -> new Compatibility(3));
-    MiniClient.assertBegins("expected a held level of 4 or more, but got 3", refusal.getMessage());
+    MiniClient.assertBegins(
+        "expected a held level of 4 or more, but got 3", String.valueOf(refusal.getMessage()));
   }
 
   @ParameterizedTest

@@ -158,6 +158,8 @@ record StoredCluster(List<Map<FileId, byte[]>> disks, List<List<String>> expecte
 
   private static void assertEndsWithValue(List<String> row, ByteBuffer answer) {
     String sized = HEX.toHexDigits(row.get(3).length() / 2) + row.get(3);
-    assertTrue(HEX.formatHex(answer.array()).endsWith(sized), () -> "the value of " + row.get(2));
+    byte[] bytes = new byte[answer.capacity()];
+    answer.get(0, bytes);
+    assertTrue(HEX.formatHex(bytes).endsWith(sized), () -> "the value of " + row.get(2));
   }
 }
