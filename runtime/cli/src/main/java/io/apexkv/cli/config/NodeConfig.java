@@ -34,7 +34,6 @@ public final class NodeConfig implements IDefaultValueProvider {
 
   private final List<OptionSpec> options;
   private final Map<String, SourcedValue> values = new TreeMap<>();
-  private final Consumer<String> warnings;
   private final ValueExpander expander;
 
   /** Options that a source has set, even if only to an unset variable. */
@@ -43,7 +42,6 @@ public final class NodeConfig implements IDefaultValueProvider {
   private NodeConfig(
       List<OptionSpec> options, Map<String, String> environment, Consumer<String> warnings) {
     this.options = options;
-    this.warnings = warnings;
     this.expander = new ValueExpander(environment, warnings);
   }
 
