@@ -80,7 +80,7 @@ final class KillMatrixDoc {
     return Mutants.ALL.stream()
         .sorted(Comparator.comparingInt(other -> Math.abs(other.number() - mutant.number())))
         .map(other -> SEED.matcher(results.getOrDefault(label(other), UNPROVEN)))
-        .filter(Matcher::matches)
+        .filter(Matcher::find)
         .map(seed -> Long.valueOf(seed.group(1)))
         .distinct()
         .limit(MAX_LIKELY_SEEDS)
