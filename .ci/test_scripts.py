@@ -7,6 +7,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from typing import ClassVar
 
 HERE = Path(__file__).resolve().parent
 
@@ -76,7 +77,7 @@ class SurefireSummaryTest(InRepository):
 
 
 class ChangelogTest(InRepository):
-    DIFFERENCES = {
+    DIFFERENCES: ClassVar = {
         "command server leave": "apex server leave",
         "flag up --old-clients": "--old-clients",
         "route GET /v1/cluster 200": "GET /v1/cluster",

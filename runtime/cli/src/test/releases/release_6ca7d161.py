@@ -130,7 +130,7 @@ def make_campaign(release: Release) -> None:
     bugs = ("redirects-everybody", "read-before-applied", "sessions-not-saved")
     for bug in bugs:
         release.apex("mutants", "--emit", bug, bug)
-    words = [str(release.program), *"sim --seeds 47..51 --jobs 1 --dir campaign --shrink-runs 1".split()]
+    words = [str(release.program), "sim", "--seeds=47..51", "--jobs=1", "--dir=campaign", "--shrink-runs=1"]
     subprocess.run(words, cwd=release.scratch, env=os.environ | {"APEX_CLASSES_FIRST": ":".join(bugs)}, check=False)
     scenarios = sorted((release.scratch / "campaign/failures").glob("*.scenario"))
     by_level = {tuple(re.findall(r"(?m)^level \d", file.read_text())): file.name for file in scenarios}

@@ -127,6 +127,8 @@ class DirectoryCheckTest {
 
   @Test
   void aLostSnapshotStopsOnlyItsGroup() throws Exception {
+    directory = temporary.resolve("truncated");
+    UsedDirectory.makeWithTruncatedLog(directory);
     FileId newest = UsedDirectory.newestSnapshot(directory);
     FileId older = new FileId(FileId.Kind.SNAPSHOT, newest.id() ^ 1);
     flip(older, 200_000);

@@ -4,12 +4,14 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.store.superblock.SuperblockSlot;
 import io.apexkv.kernel.store.wal.LogFileScan;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,13 +40,22 @@ public final class UsedDirectory {
 
   /** Runs a node until its directory has all kinds of files. */
   public static void make(Path directory) throws Exception {
+    make(directory, 0);
+  }
+
+  /** Also waits until the log has lost its beginning, so that it can't replace the snapshots. */
+  public static void makeWithTruncatedLog(Path directory) throws Exception {
+    make(directory, 2);
+  }
+
+  private static void make(Path directory, long minFirstSegment) throws Exception {
     NodeSettings usual = RunningNode.formatted(directory, 1, RunningNode.members(1), 1);
     NodeSettings settings =
         usual.withLimits(
             RunningNode.LIMITS.but().keptLogBytes(4 << 20).build(), Timing.DEFAULT, 256L << 20);
     try (RunningNode node = RunningNode.start(settings);
         KeyValueClient client = KeyValueClient.await(usual.port())) {
-      for (int i = 0; !hasAllFiles(directory); i++) {
+      for (int i = 0; !hasAllFiles(directory) || firstSegment(directory) < minFirstSegment; i++) {
         client.put("key-" + i % KEYS, VALUE_BYTES);
       }
       // Entries that no snapshot covers. The last one may begin among them, so they change one key.
@@ -58,6 +69,17 @@ public final class UsedDirectory {
     Set<FileId> files = FileNames.sizes(directory).keySet();
     return files.stream().filter(file -> file.kind() == FileId.Kind.WAL).count() >= SEGMENTS
         && files.containsAll(List.of(EVEN_SNAPSHOT, ODD_SNAPSHOT));
+  }
+
+  private static long firstSegment(Path directory) throws IOException {
+    byte[] file = Files.readAllBytes(directory.resolve(FileNames.of(Superblock.FILE)));
+    long first = 0;
+    for (int slot = 0; slot < 2; slot++) {
+      Superblock copy =
+          SuperblockSlot.decode(ByteBuffer.wrap(file), slot * Superblock.SLOT_BYTES, slot).copy();
+      first = copy == null ? first : Math.max(first, copy.log().first());
+    }
+    return first;
   }
 
   /** The file in which the log ends; it has several batches that a start needs. */
