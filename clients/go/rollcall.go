@@ -2,6 +2,7 @@ package apexkv
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"math"
 	"time"
@@ -24,6 +25,8 @@ const (
 	strangerRest = time.Minute
 
 	notKnownYet = math.MaxUint64 // in the place of an incarnation
+
+	maxRefoundings = 16 // how many refoundings a client may miss
 )
 
 // An identity says which cluster a node belongs to. People may give two clusters one id, so the incarnation counts too.
@@ -57,6 +60,15 @@ func (i identity) mayBecome(other identity) bool {
 // excludes says whether the two cannot be of one cluster, now or later.
 func (i identity) excludes(other identity) bool {
 	return !i.mayBecome(other) && !other.mayBecome(i) && !i.admits(other)
+}
+
+// leadsTo says whether the other is this cluster with its first incarnation, refounded, or restored.
+func (i identity) leadsTo(other identity) bool {
+	if i.cluster != other.cluster {
+		return binary.BigEndian.Uint32(other.cluster[4:]) == identity{cluster: i.cluster}.digest()
+	}
+	refoundings := (other.incarnation>>32 - i.incarnation>>32) & math.MaxInt32
+	return i.incarnation == 0 || other.incarnation != 0 && refoundings >= 1 && refoundings <= maxRefoundings
 }
 
 func (i *identity) learn(other identity) {
@@ -207,7 +219,7 @@ func (c *cluster) decide() {
 		if isNew && 2*votes > c.seeds && roll.grace == nil {
 			roll.grace = time.AfterFunc(graceTime, func() { c.waitNoLonger(roll) })
 		}
-	case votes == 0 || !isNew && best.admits(c.known):
+	case votes == 0 || !isNew && (best.admits(c.known) || !c.known.leadsTo(best.identity)):
 		c.turnAway(c.endRollCall()...)
 	default:
 		c.adopt(best)
@@ -286,7 +298,7 @@ func (c *cluster) turnAway(answers ...greeting) {
 		}
 		why := "it is not clear yet whether it is of this cluster"
 		if isStranger {
-			why = "a node of another cluster answers there"
+			why = "a node of another cluster answers there; only a new client can use that cluster"
 		}
 		g.connection.fail(errors.New(why))
 		c.noteFailure(g.from)

@@ -7,6 +7,7 @@ mod request;
 
 pub use event::{EventKind, WatchEvent};
 pub use inbox::Inbox;
+pub(crate) use position::digest;
 pub use position::{Place, WatchPosition};
 pub use request::WatchRequest;
 

@@ -1,17 +1,19 @@
 'use strict';
 
+const { clusterDigest } = require('../watch/position');
 const { now, Timer } = require('./time');
 
 const GRACE_MILLIS = 250; // how long a new client waits for the other seeds when most of them agree
 const SETTLING_MILLIS = 2000; // how long nodes may take to learn the incarnation that their cluster has just got
 const UNSURE_MILLIS = 10_000; // how long an unsure answer counts: longer than the pause between two probes
+const MAX_REFOUNDINGS = 16n; // how many refoundings a client may miss
 
 // How long an address rests after a node there was turned away.
 const UNCLEAR_REST_MILLIS = 100;
 const SEED_REST_MILLIS = 1000;
 const STRANGER_MILLIS = 60_000;
 
-const FOREIGN = 'a node of another cluster answers there';
+const FOREIGN = 'a node of another cluster answers there; only a new client can use that cluster';
 const UNCLEAR = 'it is not clear yet whether it is of this cluster';
 
 /** Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts too. */
@@ -39,6 +41,14 @@ class Identity {
   /** Whether the two can't be of one cluster, now or later. */
   excludes(other) {
     return !this.mayBecome(other) && !other.mayBecome(this) && !this.admits(other);
+  }
+
+  /** Whether the other is this cluster with its first incarnation, refounded, or restored. */
+  leadsTo(other) {
+    if (this.cluster !== other.cluster) return other.cluster.slice(8, 16) === clusterDigest(this.cluster, '');
+    const [own, others] = [this, other].map(({ incarnation }) => BigInt(`0x0${incarnation}`) >> 32n);
+    const refoundings = BigInt.asUintN(31, others - own);
+    return this.incarnation === '' || (other.incarnation !== '' && refoundings >= 1n && refoundings <= MAX_REFOUNDINGS);
   }
 }
 
@@ -154,11 +164,15 @@ class RollCall {
           this.#decide();
         });
       }
-    } else if (best === undefined || (this.#known !== null && best.identity.admits(this.#known))) {
+    } else if (best === undefined || !this.#mayAdopt(best.identity)) {
       this.#turnAway(this.#end());
     } else {
       this.#adopt(best);
     }
+  }
+
+  #mayAdopt(identity) {
+    return this.#known === null || (!identity.admits(this.#known) && this.#known.leadsTo(identity));
   }
 
   #disagree(one, other) {

@@ -24,8 +24,11 @@ UNSURE_SECONDS = 10.0
 #: How long an address rests after a node there was turned away.
 UNCLEAR_REST_SECONDS, SEED_REST_SECONDS, STRANGER_SECONDS = 0.1, 1.0, 60.0
 
+#: How many refoundings a client may miss.
+MAX_REFOUNDINGS = 16
+
 NOT_KNOWN_YET = 2**64 - 1
-FOREIGN = "a node of another cluster answers there"
+FOREIGN = "a node of another cluster answers there; only a new client can use that cluster"
 UNCLEAR = "it is not clear yet whether it is of this cluster"
 
 
@@ -53,6 +56,24 @@ class Identity(NamedTuple):
     def excludes(self, other: Identity) -> bool:
         """Whether the two can't be of one cluster, now or later."""
         return not (self.may_become(other) or other.may_become(self) or self.admits(other))
+
+    def leads_to(self, other: Identity) -> bool:
+        """Whether the other is this cluster with its first incarnation, refounded, or restored."""
+        if self.cluster != other.cluster:
+            return int.from_bytes(other.cluster[4:8], "big") == self._replace(incarnation=0).digest()
+        refoundings = ((other.incarnation >> 32) - (self.incarnation >> 32)) % 2**31
+        return not self.incarnation or (other.incarnation != 0 and 1 <= refoundings <= MAX_REFOUNDINGS)
+
+    def digest(self) -> int:
+        """32 bits of the id and the incarnation, never 0; the same in all clients."""
+        mixed = 0
+        halves = [int.from_bytes(half, "big") for half in (self.cluster[:8], self.cluster[8:])]
+        for part in [*halves, self.incarnation] if self.incarnation else halves:
+            mixed ^= part
+            mixed = (mixed ^ mixed >> 30) * 0xBF58476D1CE4E5B9 % 2**64
+            mixed = (mixed ^ mixed >> 27) * 0x94D049BB133111EB % 2**64
+            mixed ^= mixed >> 31
+        return mixed & 0xFFFFFFFF | 1
 
 
 class _Unsureness:
@@ -148,7 +169,7 @@ class RollCall:
             if known is None and 2 * len(votes) > len(self._core.links.seeds) and self._grace_ends_at == NEVER:
                 self._grace_ends_at = self._core.timers.now + GRACE_SECONDS
                 self._core.timers.set(self, self._grace_ends_at, RollCall._wait_no_longer)
-        elif best is None or (known is not None and best.identity.admits(known)):
+        elif best is None or (known is not None and (best.identity.admits(known) or not known.leads_to(best.identity))):
             self._turn_away(*self._end().values())
         else:
             self._adopt(best)

@@ -210,7 +210,7 @@ class Watch:
         with inbox.news:
             places = [(g, inbox.taken[g] if inbox.waiting_bytes[g] else inbox.received[g]) for g in inbox.groups]
         parts = ["%d:%d%s" % (group, version, "+%d" % seen if seen else "") for group, (version, seen) in places]
-        return "%s@%08x" % (",".join(parts), _digest(inbox.cluster))
+        return "%s@%08x" % (",".join(parts), inbox.cluster.digest())
 
     def close(self) -> None:
         """Ends the watch without waiting, and frees it on its nodes. Closing again does nothing."""
@@ -250,16 +250,4 @@ def history_gone(why: str, group: int, floor: int) -> HistoryGoneError:
 def fits(after: Union[int, str, None], cluster: Identity) -> bool:
     """False for a position of another cluster. One that an older client has made names only the id."""
     named = re.search(r"@([0-9a-fA-F]{8})$", after) if isinstance(after, str) else None
-    return not named or int(named[1], 16) in (0, _digest(cluster), _digest(cluster._replace(incarnation=0)))
-
-
-def _digest(cluster: Identity) -> int:
-    """32 bits of a cluster's id and incarnation, never 0; the same in all clients."""
-    mixed = 0
-    halves = [int.from_bytes(half, "big") for half in (cluster.cluster[:8], cluster.cluster[8:])]
-    for part in [*halves, cluster.incarnation] if cluster.incarnation else halves:
-        mixed ^= part
-        mixed = (mixed ^ mixed >> 30) * 0xBF58476D1CE4E5B9 % 2**64
-        mixed = (mixed ^ mixed >> 27) * 0x94D049BB133111EB % 2**64
-        mixed ^= mixed >> 31
-    return mixed & 0xFFFFFFFF | 1
+    return not named or int(named[1], 16) in (0, cluster.digest(), cluster._replace(incarnation=0).digest())

@@ -8,6 +8,7 @@ use super::calls::Owner;
 use super::timers::Timer;
 use super::Core;
 use crate::description::NOT_KNOWN_YET;
+use crate::watch::digest;
 use crate::ClusterDescription;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -18,13 +19,15 @@ const GRACE_TIME: Duration = Duration::from_millis(250);
 const SETTLING_TIME: Duration = Duration::from_secs(2);
 /// How long an unsure answer counts: longer than the pause between two probes.
 const UNSURE_TIME: Duration = Duration::from_secs(10);
+/// How many refoundings a client may miss.
+const MAX_REFOUNDINGS: u64 = 16;
 
 // How long an address rests after a node there was turned away.
 const UNCLEAR_REST: Duration = Duration::from_millis(100);
 const SEED_REST: Duration = Duration::from_secs(1);
 const STRANGER_REST: Duration = Duration::from_secs(60);
 
-const FOREIGN: &str = "a node of another cluster answers there";
+const FOREIGN: &str = "a node of another cluster answers there; only a new client can use that cluster";
 const UNCLEAR: &str = "it is not clear yet whether it is of this cluster";
 
 /// Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts too.
@@ -60,6 +63,15 @@ impl Identity {
     /// Whether the two cannot be of one cluster, now or later.
     fn excludes(self, other: Identity) -> bool {
         !self.may_become(other) && !other.may_become(self) && !self.admits(other)
+    }
+
+    /// Whether the other is this cluster with its first incarnation, refounded, or restored.
+    fn leads_to(self, other: Identity) -> bool {
+        if self.cluster != other.cluster {
+            return (other.cluster >> 64) as u32 == digest(self.cluster, 0);
+        }
+        let refoundings = (other.incarnation >> 32).wrapping_sub(self.incarnation >> 32) % (1 << 31);
+        self.incarnation == 0 || (other.incarnation != 0 && (1..=MAX_REFOUNDINGS).contains(&refoundings))
     }
 }
 
@@ -179,7 +191,9 @@ impl Core {
                     self.timers.set(Timer::Grace, self.now + GRACE_TIME);
                 }
             }
-            (Some(best), _) if !known.is_some_and(|known| best.1.admits(known)) => self.adopt(best),
+            (Some(best), _) if known.is_none_or(|known| !best.1.admits(known) && known.leads_to(best.1)) => {
+                self.adopt(best)
+            }
             _ => self.turn_all_away(),
         }
     }

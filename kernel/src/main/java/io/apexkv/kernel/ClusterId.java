@@ -27,6 +27,14 @@ public record ClusterId(long high, long low) implements ClusterBits {
         Long.parseUnsignedLong(padded, 0, 16, 16), Long.parseUnsignedLong(padded, 16, 32, 16));
   }
 
+  /**
+   * This id with the digest of a backup's cluster as digits 9 to 16, so that its clients follow.
+   */
+  public ClusterId restoredFrom(ClusterId source) {
+    int digest = ClusterBits.digest(source.high, source.low);
+    return new ClusterId((high >>> 32) << 32 | Integer.toUnsignedLong(digest), low);
+  }
+
   private static boolean isHexadecimal(String digits) {
     for (int i = 0; i < digits.length(); i++) {
       char digit = digits.charAt(i);

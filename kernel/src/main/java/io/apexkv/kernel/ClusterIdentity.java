@@ -31,16 +31,21 @@ public record ClusterIdentity(long lineage, long incarnation, List<FormerIncarna
     formers = List.copyOf(formers);
   }
 
-  /** The identity with a new incarnation, which is made of 64 random bits. */
+  /**
+   * The identity with a new incarnation. The first is random. After that, the upper half counts the
+   * refoundings modulo 2^31, so that clients can recognize a descendant.
+   */
   public ClusterIdentity renewed(long randomBits, int highestServer) {
     long drawn = Math.max(1, randomBits >>> 1);
     if (lineage == 0) {
       return new ClusterIdentity(drawn, drawn, List.of());
     }
+    long count = ((incarnation >>> 32) + 1) & Integer.MAX_VALUE;
+    long next = Math.max(1, count << 32 | (drawn & 0xFFFF_FFFFL));
     List<FormerIncarnation> ended = new ArrayList<>(formers);
     ended.add(new FormerIncarnation(incarnation, highestServer));
     return new ClusterIdentity(
-        lineage, drawn, ended.subList(Math.max(0, ended.size() - MAX_FORMERS), ended.size()));
+        lineage, next, ended.subList(Math.max(0, ended.size() - MAX_FORMERS), ended.size()));
   }
 
   /** Whether this identity is a successor of {@code earlier}, which {@code server} still has. */

@@ -16,7 +16,8 @@ import java.util.Objects;
  *
  * <pre>
  *   a node of the client's cluster responds   the others are rejected
- *   the seeds that respond agree              the client adopts their cluster
+ *   the seeds that respond agree              a new client adopts their cluster; any other only a
+ *                                             restored or refounded descendant of its own
  *   they disagree                             all are rejected; a new client's requests fail
  * </pre>
  */
@@ -32,7 +33,8 @@ final class ClusterVerifier {
   private static final long SEED_BACKOFF_NANOS = 1_000 * MILLI;
   static final long FOREIGN_BACKOFF_NANOS = 60_000 * MILLI;
 
-  private static final String FOREIGN = "a node of another cluster answers there";
+  private static final String FOREIGN =
+      "a node of another cluster answers there; only a new client can use that cluster";
   private static final String UNCLEAR = "it is not clear yet whether it is of this cluster";
 
   /** Callbacks into the client core. */
@@ -204,7 +206,8 @@ final class ClusterVerifier {
       if (known == null && 2 * votes > links.seeds()) {
         graceEndsNanos = Math.min(graceEndsNanos, nowNanos + GRACE_NANOS);
       }
-    } else if (best == null || (known != null && best.identity.admits(known))) {
+    } else if (best == null
+        || (known != null && (best.identity.admits(known) || !known.leadsTo(best.identity)))) {
       end().forEach(answer -> reject(answer, nowNanos));
     } else {
       adopt(best, nowNanos);

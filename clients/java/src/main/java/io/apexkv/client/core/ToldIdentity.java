@@ -1,6 +1,7 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.Mix;
+import io.apexkv.kernel.wire.ClusterBits;
 
 /**
  * The cluster identity that a node reports. Operators may give two clusters the same id, so the
@@ -13,6 +14,9 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
 
   /** How long nodes may take to learn the incarnation that their cluster has just got. */
   static final long SETTLING_NANOS = 2_000_000_000L;
+
+  /** How many refoundings a client may miss. */
+  private static final int MAX_REFOUNDINGS = 16;
 
   /** Extracts the identity from a node's cluster description. */
   public static ToldIdentity of(ClusterDescription told) {
@@ -51,6 +55,16 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
     return hasIdOf(other) && incarnation == 0;
   }
 
+  /** Whether the other is this cluster with its first incarnation, refounded, or restored. */
+  boolean leadsTo(ToldIdentity other) {
+    if (!hasIdOf(other)) {
+      return (int) other.high == digestOfId();
+    }
+    long refoundings = ((other.incarnation >>> 32) - (incarnation >>> 32)) & Integer.MAX_VALUE;
+    return incarnation == 0
+        || (other.incarnation != 0 && refoundings >= 1 && refoundings <= MAX_REFOUNDINGS);
+  }
+
   /** Merges in the identity that another node of this cluster has reported. */
   ToldIdentity with(ToldIdentity other) {
     return mayBecome(other) && other.isSure ? other : this;
@@ -63,7 +77,7 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
 
   /** The digest in positions that were created without an incarnation, or by an older client. */
   int digestOfId() {
-    return (int) mixedId() | 1;
+    return ClusterBits.digest(high, low);
   }
 
   private long mixedId() {

@@ -19,6 +19,7 @@ import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
@@ -73,8 +74,8 @@ public final class RestoreCommand extends ApexCommand {
       paramLabel = "ID",
       converter = ClusterIdConverter.class,
       description =
-          "The new cluster's id, the same for all its nodes: 1 to 24 hex digits. The"
-              + " checksum of the file is prepended.")
+          "The same for all nodes of the new cluster: 1 to 24 hex digits. The cluster's id is"
+              + " derived from them and from the file.")
   private @Nullable ClusterId cluster;
 
   @Option(names = "--id", paramLabel = "N", description = "The node's id, 1 to 65535.")
@@ -138,7 +139,7 @@ public final class RestoreCommand extends ApexCommand {
   private List<String> restoreCluster(BackupFile backup, ProgressLine progress)
       throws IOException, StartRefused {
     ClusterFiles files = dir.files();
-    LocalCluster local = NewCluster.plan(nodes, ports, groups(backup));
+    LocalCluster local = NewCluster.plan(nodes, ports, groups(backup), backup.header().cluster());
     if (backup
         .users()
         .filter(users -> !users.permissionsOf(Principal.UNKNOWN).isUnlimited())
@@ -175,13 +176,12 @@ public final class RestoreCommand extends ApexCommand {
           "Give a shorter id.");
     }
     OptionRange.require("--id", node, 1, OptionRange.MAX_NODE);
-    // So nodes from different files, or a node that was only formatted, refuse each other.
-    String checksum = backup.checksum();
-    ClusterId given = ClusterId.parse(checksum + cluster.toString().substring(checksum.length()));
-    // Older programs restore to other log indexes. Their nodes must not pass for ours either.
-    // Nor must nodes that were restored with another number of groups.
-    long splitBits = isSplit(backup) ? (long) groups(backup) << 16 : 0;
-    ClusterId id = new ClusterId(given.high() ^ 1L << 28 ^ splitBits, given.low());
+    // So nodes from different files, or with another number of groups, refuse each other.
+    long checksum = Long.parseLong(backup.checksum(), 16);
+    long splitBits = isSplit(backup) ? (long) groups(backup) << 32 : 0;
+    ClusterId id =
+        new ClusterId(checksum << 32 | 1, cluster.low() ^ Mix.mix64(cluster.high() | splitBits))
+            .restoredFrom(backup.header().cluster());
     restore(backup, 1, progress).into(data, id, node);
     return json
         ? List.of(facts(backup, id.toString(), data).add("node", node).json())

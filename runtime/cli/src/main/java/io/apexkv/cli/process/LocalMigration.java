@@ -110,7 +110,7 @@ public final class LocalMigration {
     writeBackup(before, file, progress);
     try (BackupFile backup = BackupFile.open(file)) {
       LocalCluster cluster =
-          NewCluster.plan(null, before.ports(), backup.header().groups())
+          NewCluster.plan(null, before.ports(), backup.header().groups(), backup.header().cluster())
               .withNodeOptions(before.nodeOptions());
       long allBytes = cluster.nodes() * backup.bytes();
       Restore restore =

@@ -27,10 +27,14 @@ public final class NewCluster {
   /**
    * The settings of a cluster with a new id; nodes and ports are null if the user gave none.
    *
+   * @param source the cluster whose backup it restores
    * @throws UserMistake if no such cluster is possible
    */
-  public static LocalCluster plan(@Nullable Integer nodes, @Nullable PortList ports, int groups) {
-    return new ClusterPlan(nodes, ports, groups, Map.of()).make();
+  public static LocalCluster plan(
+      @Nullable Integer nodes, @Nullable PortList ports, int groups, ClusterId source) {
+    LocalCluster fresh = new ClusterPlan(nodes, ports, groups, Map.of()).make();
+    String id = ClusterId.parse(fresh.id()).restoredFrom(source).toString();
+    return new LocalCluster(id, fresh.ports(), groups, fresh.nodeOptions());
   }
 
   /**

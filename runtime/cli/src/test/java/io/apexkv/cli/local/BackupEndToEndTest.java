@@ -56,7 +56,7 @@ class BackupEndToEndTest extends LocalClusterFixture {
     String data = directory.resolve("data").toString();
     String restored =
         ApexRun.apex("restore", file, "--cluster", "5eed", "--id", "7", data).ended(0).out();
-    assertTrue(restored.matches("(?s).*checksum (\\w{8}).*cluster \\1[1]0{19}5eed.*"), restored);
+    assertTrue(restored.matches("(?s).*checksum (\\w{8}).*cluster \\1\\w{8}0{12}5eed.*"), restored);
     ApexRun.apex("verify", data).ended(0);
 
     on("new", "restore", file, "--ports", Ports.someFree(3).toString()).ended(0);
