@@ -491,9 +491,12 @@
               <apex.nodeOptions>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx256m -XX:TieredStopAtLevel=1</apex.nodeOptions>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
+            <!-- A class's @Timeout does not cover its @BeforeAll. -->
             <properties>
               <configurationParameters>
                 jqwik.reporting.onlyfailures = true
+                junit.jupiter.execution.timeout.default = 30 m
+                junit.jupiter.execution.timeout.lifecycle.method.default = 10 m
               </configurationParameters>
             </properties>
           </configuration>

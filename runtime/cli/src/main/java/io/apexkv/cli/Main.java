@@ -1,5 +1,6 @@
 package io.apexkv.cli;
 
+import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.cli.asetcd.AsEtcdCommand;
 import io.apexkv.cli.backup.BackupCommand;
 import io.apexkv.cli.backup.MigrateCommand;
@@ -130,6 +131,9 @@ public final class Main {
           "export",
           "inspect");
 
+  /** These select no certificate by the name that a TLS client asks for. */
+  private static final Set<String> WITHOUT_SERVER_NAMES = Set.of("etcd", "as-etcd");
+
   private static final Map<String, String> OTHER_NAMES = Map.of("start", "up", "stop", "down");
 
   private static final List<Class<?>> FIRST =
@@ -178,6 +182,9 @@ public final class Main {
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] args) {
     Locale.setDefault(Locale.ROOT); // numbers look alike everywhere
+    if (args.length > 0 && WITHOUT_SERVER_NAMES.contains(args[0])) {
+      EndpointTls.ignoreServerNames(); // it affects the whole process, so no command may call it
+    }
     StandardOutput standard =
         new StandardOutput(
             new FileOutputStream(FileDescriptor.out), args.length > 0 && LONG.contains(args[0]));

@@ -1,6 +1,5 @@
 package io.apexkv.cli.asetcd;
 
-import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.cli.node.EndpointLauncher;
 import io.apexkv.cli.node.NodeCommand;
 import io.apexkv.cli.server.ForcedRefound;
@@ -72,7 +71,7 @@ public final class AsEtcdCommand extends ApexCommand {
     List<String> node = new ArrayList<>(config.nodeArguments());
     MemberDataDirectory directory = new MemberDataDirectory(config);
     node.addAll(directory.prepare());
-    EndpointTls.ignoreServerNames();
+
     boolean isFirstStart = node.contains("--bootstrap=true");
     boolean isForced = config.flags().isSet("force-new-cluster") && !isFirstStart;
     boolean mayLackUsers = isForced && !peerTls.authenticatesPeers();

@@ -148,7 +148,7 @@ public final class EtcdCommand extends ApexCommand {
     Logs.start("info");
     try {
       EtcdEndpoint.Settings settings = settings();
-      EndpointTls.ignoreServerNames();
+
       try (GracefulShutdown stop = new GracefulShutdown();
           ClusterLink link = awaitCluster();
           EtcdEndpoint endpoint = new EtcdEndpoint(link, settings)) {

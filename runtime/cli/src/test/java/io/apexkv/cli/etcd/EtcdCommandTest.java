@@ -1,5 +1,7 @@
 package io.apexkv.cli.etcd;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import io.apexkv.cli.ApexRun;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,5 +27,8 @@ class EtcdCommandTest {
   })
   void aMistakeIsExplained(String option, int exitCode, String words) {
     ApexRun.on(empty, "etcd", option).ended(exitCode).said(words);
+    assertNull(
+        System.getProperty("jdk.tls.server.disableExtensions"),
+        "a later node of this process could not select its cluster key");
   }
 }
