@@ -1,7 +1,6 @@
 package io.apexkv.admin.bootstrap;
 
 import io.apexkv.admin.NodeDialer;
-import io.apexkv.client.core.Address;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
@@ -62,18 +61,11 @@ final class FounderPort implements AutoCloseable {
     tls = settings.tls();
     listeners = Node.listen(settings);
     listensUntilNanos =
-        System.nanoTime() + (isLoopback(settings) ? LOOPBACK_LISTEN_NANOS : LISTEN_NANOS);
+        System.nanoTime() + (settings.listsOnlyLoopback() ? LOOPBACK_LISTEN_NANOS : LISTEN_NANOS);
     told = first;
     for (ServerSocketChannel each : listeners) {
       threads.add(Thread.ofPlatform().daemon().name("founder").start(() -> serve(each)));
     }
-  }
-
-  /** Whether all founders are dialled on loopback. A proxy may forward to a loopback listener. */
-  private static boolean isLoopback(NodeSettings settings) {
-    return settings.members().stream()
-        .map(member -> Address.parse(member.address()).host())
-        .allMatch(host -> host.matches("localhost|127\\.[\\d.]+|\\[?::1]?"));
   }
 
   /** Tells this from now on. It must be durable. */

@@ -40,6 +40,13 @@ public final class NodeOptions {
   private static final int HEARTBEATS_PER_TIMEOUT = 5;
   private static final long LEAST_LOG_FILE_BYTES = 64 << 10;
 
+  /**
+   * TCP repeats a lost packet after 200 ms at the earliest, and again after 400 ms. The heartbeats
+   * also satisfy a peer that has the timeout of loopback.
+   */
+  private static final Timing NETWORK_TIMING =
+      new Timing(TimeUnit.SECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(100));
+
   private static final List<String> LEVELS = List.of("error", "warn", "info", "debug", "trace");
 
   @Option(
@@ -124,10 +131,10 @@ public final class NodeOptions {
       names = "--election-timeout",
       paramLabel = "MILLIS",
       converter = Durations.InMillis.class,
-      defaultValue = "150",
       description =
-          "Raft election timeout, randomized up to twice this value. Default: ${DEFAULT-VALUE}.")
-  private int electionTimeoutMillis;
+          "Raft election timeout, randomized up to twice this value. Default: 1000, or 150 if all"
+              + " nodes are on loopback.")
+  private @Nullable Integer electionTimeoutMillis;
 
   @Option(
       names = "--log-level",
@@ -273,9 +280,9 @@ public final class NodeOptions {
               .logBudgetBytes(logBudgetBytes)
               .tailBytes(tailBytes == null ? usual.tailBytes() : tailBytes)
               .build();
-      long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
       Timing timing =
-          new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing())
+          raftTiming(settings)
+              .with(gossip.timing())
               .withScrubs(TimeUnit.DAYS.toNanos(1))
               .with(usesLeases ? ReadLeaseMode.USED : ReadLeaseMode.HONOURED);
       return settings
@@ -294,6 +301,14 @@ public final class NodeOptions {
           "these options do not work together: " + wrong.getMessage() + ".",
           "See 'apex node --help'.");
     }
+  }
+
+  private Timing raftTiming(NodeSettings settings) {
+    if (electionTimeoutMillis == null) {
+      return settings.isOnLoopback() ? Timing.DEFAULT : NETWORK_TIMING;
+    }
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
+    return new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT);
   }
 
   private DurabilityMode durability() {
@@ -323,14 +338,15 @@ public final class NodeOptions {
               + ".",
           "The default is 64m.");
     }
-    if (electionTimeoutMillis < 1 || electionTimeoutMillis > MAX_ELECTION_TIMEOUT_MILLIS) {
+    if (electionTimeoutMillis != null
+        && (electionTimeoutMillis < 1 || electionTimeoutMillis > MAX_ELECTION_TIMEOUT_MILLIS)) {
       throw new UserMistake(
           "--election-timeout is "
               + electionTimeoutMillis
               + " ms, expected 1 to "
               + MAX_ELECTION_TIMEOUT_MILLIS
               + " ms.",
-          "The default is 150.");
+          "The default is 1000, or 150 on loopback.");
     }
     if (segmentBytes < 1
         || segmentBytes > MAX_SEGMENT_BYTES

@@ -101,6 +101,22 @@ public record NodeSettings(
         List.of());
   }
 
+  /** Whether it listens only on loopback, and lists no member elsewhere. It resolves no name. */
+  public boolean isOnLoopback() {
+    return isLoopback(bind) && listsOnlyLoopback();
+  }
+
+  /** Whether all listed members are dialled on loopback. A proxy may forward to a loopback port. */
+  public boolean listsOnlyLoopback() {
+    return members.stream()
+        .filter(Member::hasAddress)
+        .allMatch(member -> isLoopback(member.address().replaceFirst(":\\d+$", "")));
+  }
+
+  private static boolean isLoopback(String host) {
+    return host.matches("localhost|127\\.[\\d.]+|\\[?::1]?");
+  }
+
   /** The same, which must belong to a cluster. */
   public NodeSettings withCluster(@Nullable ClusterId itsCluster) {
     return but(copy -> copy.cluster = itsCluster);
@@ -135,7 +151,7 @@ public record NodeSettings(
     return but(copy -> copy.keys = others);
   }
 
-  /** The same with another cap on the cluster's level. */
+  /** Returns a copy with another cap on the cluster's level. */
   public NodeSettings withCompatibility(Compatibility other) {
     return but(copy -> copy.compatibility = other);
   }
