@@ -253,7 +253,7 @@ public record Config(
     return Placement.dealt(groups);
   }
 
-  /** The same with another held level. */
+  /** Returns a copy with another held level. */
   public Config with(Compatibility other) {
     return with(memory, other, spilling, knobs);
   }

@@ -40,13 +40,11 @@ public final class Levels implements PeerReceiver {
   /** The level that this node announces: its own, or the operator's cap. */
   private final int offered;
 
-  /** By peer: its last process that was connected, and the level which that process announced. */
-  private final LongLongMap peerBoots = new LongLongMap(0);
-
+  /** By peer: the level that its last connected process has announced. */
   private final LongLongMap peerLevels = new LongLongMap(UNKNOWN);
 
-  /** By peer: its last process to which a tunnel led. */
-  private final LongLongMap tunnelBoots = new LongLongMap(0);
+  /** By peer: 1 if a tunnel has led to that process. */
+  private final LongLongMap tunnels = new LongLongMap(0);
 
   private boolean hasNewPeer;
 
@@ -63,9 +61,9 @@ public final class Levels implements PeerReceiver {
   }
 
   /** A connection came up. After a restart, the peer may run another program. */
-  public void peerUp(int peer, long bootId) {
-    if (peerBoots.get(peer) != bootId) {
-      peerBoots.put(peer, bootId);
+  void peerUp(int peer, boolean isOtherProcess) {
+    if (isOtherProcess) {
+      tunnels.remove(peer);
       peerLevels.remove(peer);
     }
     outbox.withhold(peer, peerLevels.get(peer) < ClusterLevel.OLDEST);
@@ -96,7 +94,7 @@ public final class Levels implements PeerReceiver {
 
   /** Frames to the peer take a tunnel, or have taken one. */
   public void tunnelled(int peer) {
-    tunnelBoots.put(peer, peerBoots.get(peer));
+    tunnels.put(peer, 1);
   }
 
   /**
@@ -104,7 +102,7 @@ public final class Levels implements PeerReceiver {
    * only when its log grows. But no program below level 4 has tunnels.
    */
   boolean admits(int peer) {
-    if (peerLevels.get(peer) == UNKNOWN && tunnelBoots.get(peer) == peerBoots.get(peer)) {
+    if (peerLevels.get(peer) == UNKNOWN && tunnels.get(peer) != 0) {
       learn(peer, ClusterLevel.FOUR);
     }
     return !isTooOld(peer);

@@ -99,8 +99,8 @@ public final class RollbackGuard implements PeerGate {
       known.add(new HeardPeer(new Superblock.Voter(peer, 0, 0, true, false)));
       voters = known.toArray(new HeardPeer[0]);
     }
+    levels.peerUp(peer, bootId != voter(peer).bootId());
     voter(peer).connected(bootId, wasRelayed);
-    levels.peerUp(peer, bootId);
     if (wasRelayed) {
       levels.tunnelled(peer);
     }

@@ -53,8 +53,10 @@ public record ClusterMap(
     /** A year. */
     public static final long MAX_DEAD_AFTER_MILLIS = 365L * 24 * 3_600_000;
 
-    /** The only flag. A stored map may also have bit 1: see {@link #hasObsoleteFlags}. */
     static final int CROSS_PARTITION_TRANSACTIONS = 1;
+
+    /** A stored map may have it. A leader of version 0.3.0 then places replicas by other rules. */
+    private static final int OLD_PLACEMENT = 2;
 
     public Policy {
       voters = List.copyOf(voters);
@@ -84,13 +86,12 @@ public record ClusterMap(
       return withFlags(flags | CROSS_PARTITION_TRANSACTIONS);
     }
 
-    /** With bit 1, a leader of version 0.3.0 would place replicas by other rules than this one. */
     public boolean hasObsoleteFlags() {
-      return (flags & ~CROSS_PARTITION_TRANSACTIONS) != 0;
+      return (flags & OLD_PLACEMENT) != 0;
     }
 
     public Policy withoutObsoleteFlags() {
-      return withFlags(flags & CROSS_PARTITION_TRANSACTIONS);
+      return withFlags(flags & ~OLD_PLACEMENT);
     }
 
     public Policy withFlags(int newFlags) {

@@ -59,7 +59,7 @@ final class LogClock {
     return millis == 0 ? stamp(nowNanos, wallMillis) : countedMillis(nowNanos);
   }
 
-  /** The same in a group that is no partition. */
+  /** The clock of a group that is no partition. */
   long stamp(long nowNanos, long wallMillis) {
     long wall = Math.clamp(wallMillis, 1, LATEST_MILLIS);
     if (millis == 0) {

@@ -44,7 +44,7 @@ final class SnapshotLoad {
   private boolean isWrong;
 
   /** What is wrong with the tables that it names; empty if nothing is. */
-  private String problem = "";
+  private boolean lacksTable;
 
   /**
    * Begins.
@@ -85,8 +85,8 @@ final class SnapshotLoad {
       return Progress.LOADING;
     }
     DiskTier cold = state.engine().diskTier();
-    problem = cold == null || !problem.isEmpty() ? problem : cold.problem();
-    isWrong |= !problem.isEmpty();
+    lacksTable |= cold != null && !cold.problem().isEmpty();
+    isWrong |= lacksTable;
     isGivenUp |= (reader.isDamaged() && salvage == null) || isWrong;
     awaitsMemory = false;
     for (int left = Math.min(maxBytes, knobs.get(Knob.SNAPSHOT_LOAD_BYTES));
@@ -128,7 +128,7 @@ final class SnapshotLoad {
 
   /** Whether the load has failed on a table that the snapshot names. */
   boolean lacksTable() {
-    return !problem.isEmpty();
+    return lacksTable;
   }
 
   private boolean isCleared() {
@@ -171,8 +171,8 @@ final class SnapshotLoad {
 
   private boolean isWhole() {
     DiskTier cold = state.engine().diskTier();
-    problem = cold == null ? "" : cold.problem();
-    return problem.isEmpty()
+    lacksTable = cold != null && !cold.problem().isEmpty();
+    return !lacksTable
         && reader.crc() == header.crc()
         && SnapshotHeader.digest(digest, state.sessions().digest()) == header.digest()
         && items == header.items()

@@ -2,12 +2,11 @@ package io.apexkv.cli.config;
 
 import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.text.Paragraph;
 import io.apexkv.console.text.Table;
 import io.apexkv.console.text.Table.Cell;
 import io.apexkv.kernel.base.Nullable;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -123,9 +122,7 @@ public final class NodeConfig implements IDefaultValueProvider {
       return;
     }
     String top = expander.expand(option(DATA_DIR), ofTop);
-    if (top != null
-        && !top.equals(chosen.text())
-        && !Files.notExists(Path.of(top), LinkOption.NOFOLLOW_LINKS)) {
+    if (top != null && !top.equals(chosen.text()) && FileProblem.mayExist(Path.of(top))) {
       throw new UserMistake(
           "%s: data-dir is '%s', but '%s' of %s exists, and may hold this node's data."
               .formatted(ofEntry.source(), chosen.text(), top, ofTop.source()),

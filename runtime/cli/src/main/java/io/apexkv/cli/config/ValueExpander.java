@@ -2,10 +2,9 @@ package io.apexkv.cli.config;
 
 import io.apexkv.console.command.PathConverter;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.FileProblem;
 import io.apexkv.kernel.base.Nullable;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,9 +82,7 @@ final class ValueExpander {
   private static void requireNoOtherDirectory(
       String subject, SourcedValue value, @Nullable String expanded) {
     String literal = interpolate(value.text());
-    if (literal != null
-        && !literal.equals(expanded)
-        && !Files.notExists(Path.of(literal), LinkOption.NOFOLLOW_LINKS)) {
+    if (literal != null && !literal.equals(expanded) && FileProblem.mayExist(Path.of(literal))) {
       throw new UserMistake(
           "%s does not expand to '%s', but that path exists, and may hold this node's data."
               .formatted(subject, Path.of(literal).toAbsolutePath()),

@@ -151,7 +151,7 @@ public record LocalCluster(
         : Compatibility.PROGRAM_LEVEL;
   }
 
-  /** The same with a hold that this program supports, if an earlier version saved a lower one. */
+  /** Returns a copy with a supported hold, if an earlier version saved a lower one. */
   public LocalCluster withSupportedHold() {
     return offeredLevel() < ClusterLevel.OLDEST
         ? withNodeOptions(Map.of("hold-level", Integer.toString(ClusterLevel.OLDEST)))

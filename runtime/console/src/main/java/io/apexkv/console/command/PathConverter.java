@@ -1,8 +1,7 @@
 package io.apexkv.console.command;
 
+import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.TextInput;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -30,7 +29,7 @@ public final class PathConverter implements ITypeConverter<Path> {
     if (!text.equals("~") && !text.startsWith("~/")) {
       return requireDecoded(Path.of(text));
     }
-    if (!Files.notExists(Path.of(text), LinkOption.NOFOLLOW_LINKS)) {
+    if (FileProblem.mayExist(Path.of(text))) {
       throw new UserMistake(
           "'" + text + "' means your home directory, but './" + text + "' exists.",
           "Write './" + text + "' to use that, or write the home directory's full path.");

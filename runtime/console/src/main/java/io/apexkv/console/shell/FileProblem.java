@@ -5,14 +5,22 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import java.util.Objects;
 
 /** Describes an I/O error in words. Java often gives the cause only as the exception's class. */
 public final class FileProblem {
 
   private FileProblem() {}
+
+  /** True also for a dangling link, and if the system refuses to tell. */
+  public static boolean mayExist(Path path) {
+    return !Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
+  }
 
   /** Without the file's name, and without a full stop at the end. */
   public static String of(IOException failed) {

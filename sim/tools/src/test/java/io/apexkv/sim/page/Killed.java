@@ -52,7 +52,7 @@ final class Killed {
     return byStaleReads(STALE_READS);
   }
 
-  /** The same of a scenario without a seed, with each seed that makes it serve them. */
+  /** Runs of a scenario without a seed, with each seed that makes it serve them. */
   static Stream<String> byStaleReadsOfSeeds(String scenario) {
     Mutant mutant = Mutants.find(DEPOSED_LEADER).orElseThrow();
     Trials.Goal goal = MutantPlans.goal(mutant, new MutantCompiler(Sources.packaged()));
