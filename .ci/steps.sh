@@ -10,10 +10,11 @@ export JAVA_HOME CI=${CI:-true}
 # All cores are busy, so the collector that needs least CPU time is the fastest.
 if [[ ${MAVEN_OPTS:-} != *GC* ]]; then export MAVEN_OPTS="-XX:+UseSerialGC -Xms2g -XX:MetaspaceSize=256m ${MAVEN_OPTS:-}"; fi
 
-# Installs what the Java tests need: a browser, Redis, promtool and etcd.
+# Installs what the Java tests need: a browser, Redis, XFS, promtool and etcd.
 install_tools() {
   local missing=() tool
   for tool in chromium redis-server; do command -v $tool >/dev/null || missing+=("$tool"); done
+  command -v mkfs.xfs >/dev/null || missing+=(xfsprogs)
   if ((${#missing[@]} > 0)) && [[ $(id -u) == 0 ]] && command -v apt-get >/dev/null; then
     apt-get update -qq
     apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null

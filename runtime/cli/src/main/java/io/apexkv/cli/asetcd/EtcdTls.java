@@ -8,6 +8,7 @@ import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.console.command.OutputFileCheck;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.tls.CertificatePolicy;
 import io.apexkv.server.tls.PeerPolicy;
 import io.apexkv.server.tls.ServerTls;
@@ -162,7 +163,7 @@ record EtcdTls(
         urls.stream().map(url -> url.isUnix() ? "localhost" : url.host()).distinct().toList();
     int years = Math.min(flags.number("self-signed-cert-validity", 1), 1000);
     try {
-      Files.createDirectories(
+      FileWrites.createDirectories(
           folder.folder(),
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       folder.keepSelfSigned("cert", hosts, Duration.ofDays(365L * years));

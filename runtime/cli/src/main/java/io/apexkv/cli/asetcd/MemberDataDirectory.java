@@ -192,7 +192,7 @@ final class MemberDataDirectory {
   }
 
   private void createPrivately() throws IOException {
-    Files.createDirectories(
+    FileWrites.createDirectories(
         config.directory(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     FileWrites.syncDirectory(config.directory().resolve(".."));

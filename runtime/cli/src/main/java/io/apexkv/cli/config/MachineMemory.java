@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Checks {@code --memory} against the machine's memory. With too high a value, the OOM killer stops
  * the node once its data has grown, long after startup.
  *
- * @param bytes the physical memory, or this process's cgroup limit if that is lower
+ * @param bytes the physical memory, or the lowest limit of this process's cgroup and its parents
  */
 public record MachineMemory(long bytes) {
 
@@ -26,11 +26,13 @@ public record MachineMemory(long bytes) {
 
   /** Detects this machine's memory; unlimited if the JVM does not report it. */
   public static MachineMemory detect() {
-    return ManagementFactory.getOperatingSystemMXBean()
-                instanceof com.sun.management.OperatingSystemMXBean system
-            && system.getTotalMemorySize() > 0
-        ? new MachineMemory(system.getTotalMemorySize())
-        : new MachineMemory(Long.MAX_VALUE);
+    long reported =
+        ManagementFactory.getOperatingSystemMXBean()
+                    instanceof com.sun.management.OperatingSystemMXBean system
+                && system.getTotalMemorySize() > 0
+            ? system.getTotalMemorySize()
+            : Long.MAX_VALUE;
+    return new MachineMemory(Math.min(reported, CgroupMemory.limitBytes(Path.of("/"))));
   }
 
   /** The part that no process uses now, as far as Linux reports it. */

@@ -9,6 +9,7 @@ import io.apexkv.client.core.Address;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Member;
+import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
@@ -45,9 +46,11 @@ public final class NewNode {
     }
     Member added = joined(files);
     LocalCluster larger = cluster.with(added.node(), Address.parse(added.address()).port());
-    Files.createDirectories(files.node(added.node()));
+    FileWrites.createDirectories(files.node(added.node()));
     larger.write(files);
     Files.move(files.joining(), files.data(added.node()));
+    FileWrites.syncDirectory(files.node(added.node()));
+    FileWrites.syncDirectory(files.root());
     return larger;
   }
 

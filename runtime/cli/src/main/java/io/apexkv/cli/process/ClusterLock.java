@@ -2,6 +2,7 @@ package io.apexkv.cli.process;
 
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.FileProblem;
+import io.apexkv.server.disk.FileWrites;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -54,7 +55,7 @@ public final class ClusterLock implements AutoCloseable {
     requireDirectory(files);
     FileChannel channel;
     try {
-      Files.createDirectories(files.root());
+      FileWrites.createDirectories(files.root());
       channel = FileChannel.open(files.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (AccessDeniedException refused) {
       throw Users.notYours(Path.of(refused.getFile()));

@@ -6,11 +6,12 @@ import io.apexkv.console.shell.TextInput;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.server.disk.FileWrites;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -238,7 +239,8 @@ public record LocalCluster(
             .collect(Collectors.joining("", HEADER + "\n", ""));
     Path fresh = files.root().resolve("cluster.new");
     try {
-      Files.writeString(fresh, text, StandardCharsets.UTF_8);
+      Files.deleteIfExists(fresh);
+      Files.writeString(fresh, text, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
     } catch (IOException full) {
       Files.deleteIfExists(fresh);
       throw full;
@@ -248,5 +250,6 @@ public record LocalCluster(
         files.cluster(),
         StandardCopyOption.ATOMIC_MOVE,
         StandardCopyOption.REPLACE_EXISTING);
+    FileWrites.syncDirectory(files.root());
   }
 }

@@ -6,6 +6,7 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.tls.Certificates;
 import io.apexkv.admin.tls.PemFiles;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.tls.TlsContexts;
 import io.apexkv.server.tls.TlsIdentity;
@@ -23,7 +24,8 @@ import java.util.List;
 
 /**
  * A folder with a certificate authority (CA) and the certificates it has issued: {@code NAME.pem}
- * and {@code NAME-key.pem}. Files are written atomically, and keys are readable only by the owner.
+ * and {@code NAME-key.pem}. Files are written atomically and durably, and keys are readable only by
+ * the owner.
  */
 public record CertFolder(Path folder) {
 
@@ -139,7 +141,7 @@ public record CertFolder(Path folder) {
   }
 
   private void write(Path file, String text, boolean isSecret) throws IOException {
-    Files.createDirectories(folder);
+    FileWrites.createDirectories(folder);
     Path temporary = Files.createTempFile(folder, ".", ".new"); // only for its owner
     try {
       Files.writeString(
@@ -148,6 +150,7 @@ public record CertFolder(Path folder) {
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
       }
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      FileWrites.syncDirectory(folder);
     } finally {
       Files.deleteIfExists(temporary);
     }

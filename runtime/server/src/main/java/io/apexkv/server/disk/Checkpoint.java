@@ -90,31 +90,38 @@ public final class Checkpoint {
     }
     Path target = directory.resolve(name);
     if (kind != FileId.Kind.TABLE || !tryLink(source, target)) {
-      try {
-        Files.copy(source, target);
-      } catch (IOException maybeBadSector) {
-        copyReadableBlocks(source, target);
-      }
+      copy(source, target);
     }
     try (FileChannel channel = FileChannel.open(target, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
 
-  /** Fills unreadable blocks with bytes that fail their checksums. Zeros would look unwritten. */
-  private static void copyReadableBlocks(Path source, Path target) throws IOException {
+  /**
+   * Copies through the heap. On XFS, {@link Files#copy} shares the blocks (reflink), and then the
+   * node needs free space to overwrite its own files.
+   */
+  private static void copy(Path source, Path target) throws IOException {
     try (RandomAccessFile in = new RandomAccessFile(source.toFile(), "r");
         OutputStream out = Files.newOutputStream(target)) {
-      byte[] block = new byte[BLOCK_BYTES];
-      for (long at = 0, size = in.length(); at < size; at += BLOCK_BYTES) {
-        int length = (int) Math.min(BLOCK_BYTES, size - at);
-        try {
-          in.seek(at);
-          in.readFully(block, 0, length);
-        } catch (IOException unreadable) {
-          Arrays.fill(block, (byte) -1);
-        }
-        out.write(block, 0, length);
+      byte[] slice = new byte[Creation.SLICE_BYTES];
+      for (long at = 0, size = in.length(); at < size; at += slice.length) {
+        int length = (int) Math.min(slice.length, size - at);
+        read(in, at, slice, 0, length);
+        out.write(slice, 0, length);
+      }
+    }
+  }
+
+  /** Fills unreadable blocks with bytes that fail their checksums. Zeros would look unwritten. */
+  private static void read(RandomAccessFile in, long at, byte[] slice, int offset, int length) {
+    try {
+      in.seek(at + offset);
+      in.readFully(slice, offset, length);
+    } catch (IOException unreadable) {
+      Arrays.fill(slice, offset, offset + length, (byte) -1);
+      for (int block = 0; length > BLOCK_BYTES && block < length; block += BLOCK_BYTES) {
+        read(in, at, slice, block, Math.min(BLOCK_BYTES, length - block));
       }
     }
   }

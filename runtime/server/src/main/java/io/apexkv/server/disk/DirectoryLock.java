@@ -1,21 +1,29 @@
 package io.apexkv.server.disk;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.apexkv.kernel.base.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Deque;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Lets only one process at a time use a data directory: two processes that write the same log would
  * destroy it. The operating system releases the lock when the process ends, even after a crash.
+ *
+ * <p>An application with an embedded node may read the lock file, which releases a plain POSIX
+ * lock. So a node holds an {@link OpenFileLock} if it can, and otherwise a {@link RenewedLock}.
  */
 public final class DirectoryLock implements Closeable {
 
@@ -25,13 +33,10 @@ public final class DirectoryLock implements Closeable {
   /** Locks that nobody holds any more; the garbage collector would close, and so give up, them. */
   private static final Queue<DirectoryLock> LEFT = new ConcurrentLinkedQueue<>();
 
-  private final Closeable jvmLock;
-  private final FileChannel channel;
+  /** What to close, newest first. */
+  private final Deque<Closeable> held = new ConcurrentLinkedDeque<>();
 
-  private DirectoryLock(Closeable jvmLock, FileChannel channel) {
-    this.jvmLock = jvmLock;
-    this.channel = channel;
-  }
+  private DirectoryLock() {}
 
   /** Another process, named by its id if it left one, uses the directory. */
   public static final class HeldException extends IOException {
@@ -72,11 +77,13 @@ public final class DirectoryLock implements Closeable {
   }
 
   private static DirectoryLock acquire(Path directory, boolean shared) throws IOException {
-    Closeable jvmLock = lockWithinJvm(directory);
+    DirectoryLock lock = new DirectoryLock();
     try {
-      return new DirectoryLock(jvmLock, openLocked(directory.resolve(FILE_NAME), shared));
+      lock.held.push(lockWithinJvm(directory));
+      lock.lockFile(directory.resolve(FILE_NAME), shared);
+      return lock;
     } catch (IOException | RuntimeException failed) {
-      jvmLock.close();
+      lock.close();
       throw failed;
     }
   }
@@ -87,7 +94,7 @@ public final class DirectoryLock implements Closeable {
    * other process, but the JDK refuses a second one, even from another class loader.
    */
   private static Closeable lockWithinJvm(Path directory) throws IOException {
-    FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ);
+    FileChannel channel = FileChannel.open(directory, READ);
     try {
       channel.tryLock(0, Long.MAX_VALUE, true);
     } catch (OverlappingFileLockException held) {
@@ -99,28 +106,37 @@ public final class DirectoryLock implements Closeable {
     return channel;
   }
 
-  private static FileChannel openLocked(Path file, boolean shared) throws IOException {
+  private void lockFile(Path file, boolean shared) throws IOException {
     FileChannel channel =
-        shared
-            ? FileChannel.open(file, StandardOpenOption.READ)
-            : FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        shared ? FileChannel.open(file, READ) : FileChannel.open(file, CREATE, READ, WRITE);
+    held.push(channel);
+    Optional<Closeable> robust = shared ? Optional.empty() : OpenFileLock.tryLock(file);
+    robust.ifPresent(held::push);
+    Optional<RenewedLock> renewed = Optional.empty();
+    boolean isLocked = robust.isPresent();
     try {
-      if (!lock(channel, shared)) {
-        throw new HeldException(holder(file));
+      if (shared) {
+        isLocked = channel.tryLock(0, Long.MAX_VALUE, true) != null;
+      } else if (!isLocked) {
+        renewed = RenewedLock.tryLock(channel);
+        isLocked = renewed.isPresent();
       }
-      if (!shared) {
-        sign(channel);
-      }
-      return channel;
-    } catch (IOException | RuntimeException failed) {
-      channel.close();
-      throw failed;
+    } catch (OverlappingFileLockException withinThisProcess) {
+      isLocked = false;
     }
+    if (!isLocked || RenewedLock.isContested(channel)) {
+      throw new HeldException(holder(file));
+    }
+    if (!shared) {
+      sign(channel);
+    }
+    renewed.ifPresent(held::push);
+    renewed.ifPresent(RenewedLock::keep);
   }
 
   /** The process id in the file. One that does not live any more did not hold the lock last. */
   private static String holder(Path file) throws IOException {
-    String written = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+    String written = Files.readString(file, StandardCharsets.ISO_8859_1).split("\\s", 2)[0];
     boolean lives =
         written.matches("\\d{1,18}") && ProcessHandle.of(Long.parseLong(written)).isPresent();
     return lives ? written : "";
@@ -136,15 +152,6 @@ public final class DirectoryLock implements Closeable {
     }
   }
 
-  private static boolean lock(FileChannel channel, boolean shared) throws IOException {
-    try {
-      FileLock lock = channel.tryLock(0, Long.MAX_VALUE, shared);
-      return lock != null;
-    } catch (OverlappingFileLockException withinThisProcess) {
-      return false;
-    }
-  }
-
   /** Leaves it to the operating system to give the lock up, when this process has ended. */
   public void leaveToSystem() {
     LEFT.add(this);
@@ -152,8 +159,13 @@ public final class DirectoryLock implements Closeable {
 
   @Override
   public void close() throws IOException {
-    try (jvmLock) {
-      channel.close();
+    Closeable newest = held.poll();
+    if (newest != null) {
+      try {
+        newest.close();
+      } finally {
+        close();
+      }
     }
   }
 }

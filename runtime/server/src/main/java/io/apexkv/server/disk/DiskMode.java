@@ -52,8 +52,8 @@ public enum DiskMode {
 
   /**
    * Finds the mode of a directory by writing one block to a file that is deleted again. On a full
-   * disk it is enough that such a file can be opened, and without free inodes that a superblock
-   * can.
+   * disk, or without free inodes, it reads one instead: Java refuses direct transfers that are
+   * smaller than the file system's blocks.
    *
    * @throws IOException if nothing can be written there, with or without O_DIRECT
    */
@@ -82,28 +82,28 @@ public enum DiskMode {
 
   private static void writeBlock(Path probe, Opener opener, DiskMode mode) throws IOException {
     Set<OpenOption> options = mode.options(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    ByteBuffer block =
+        ByteBuffer.allocateDirect(2 * Memory.ALIGNMENT_BYTES)
+            .alignedSlice(Memory.ALIGNMENT_BYTES)
+            .limit(Memory.ALIGNMENT_BYTES);
     try (FileChannel channel = opener.open(probe, options)) {
-      ByteBuffer block =
-          ByteBuffer.allocateDirect(2 * Memory.ALIGNMENT_BYTES)
-              .alignedSlice(Memory.ALIGNMENT_BYTES)
-              .limit(Memory.ALIGNMENT_BYTES);
       channel.write(block, 0);
     } catch (IOException failed) {
-      if (!Files.exists(probe)) {
-        openSuperblock(probe, opener, mode, failed);
-      } else if (!FreeSpace.isLessThan(Memory.ALIGNMENT_BYTES, probe)) {
+      boolean isCreated = Files.exists(probe);
+      Path file = isCreated ? probe : probe.resolveSibling(FileNames.of(Superblock.FILE));
+      boolean isFull =
+          isCreated
+              ? FreeSpace.explains(failed, Memory.ALIGNMENT_BYTES, probe)
+              : Files.isWritable(probe.resolveSibling(".")) && Files.exists(file);
+      if (!isFull) {
         throw failed;
       }
+      try (FileChannel channel =
+          opener.open(file, mode.options(StandardOpenOption.READ, StandardOpenOption.WRITE))) {
+        // Beyond the file's end, so that a bad sector is left to the recovery.
+        channel.read(block.clear().limit(Memory.ALIGNMENT_BYTES), Superblock.FILE_BYTES);
+      }
     }
-  }
-
-  private static void openSuperblock(Path probe, Opener opener, DiskMode mode, IOException failed)
-      throws IOException {
-    Path superblock = probe.resolveSibling(FileNames.of(Superblock.FILE));
-    if (!Files.isWritable(probe.resolveSibling(".")) || !Files.exists(superblock)) {
-      throw failed;
-    }
-    opener.open(superblock, mode.options(StandardOpenOption.WRITE)).close();
   }
 
   /** The given options, and O_DIRECT in the direct mode. */

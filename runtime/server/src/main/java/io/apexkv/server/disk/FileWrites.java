@@ -8,6 +8,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 
 /** Blocking writes, for tools that make files while no node uses them. */
 public final class FileWrites {
@@ -25,6 +29,21 @@ public final class FileWrites {
   public static void syncDirectory(Path directory) throws IOException {
     try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
       entries.force(true);
+    }
+  }
+
+  /** Creates a directory and its missing parents, and makes their names durable. */
+  public static void createDirectories(Path directory, FileAttribute<?>... attributes)
+      throws IOException {
+    List<Path> changed = new ArrayList<>();
+    Path at = directory.toAbsolutePath();
+    while (Files.notExists(at)) {
+      at = Objects.requireNonNull(at.getParent());
+      changed.add(at);
+    }
+    Files.createDirectories(directory, attributes);
+    for (Path parent : changed) {
+      syncDirectory(parent);
     }
   }
 

@@ -10,6 +10,14 @@ final class FreeSpace {
 
   private FreeSpace() {}
 
+  /** Whether a write of so many bytes has failed for lack of space, or of quota. */
+  static boolean explains(Exception failed, long bytes, Path path) {
+    String words = String.valueOf(failed.getMessage());
+    return words.contains("No space left")
+        || words.contains("quota exceeded")
+        || isLessThan(bytes, path);
+  }
+
   /** Whether fewer bytes are free where a file or directory is; false if that is not known. */
   static boolean isLessThan(long bytes, Path path) {
     try {

@@ -123,13 +123,9 @@ class Performer {
     // Tables are sparse, and some file systems find their room only at the sync.
     writing |=
         operation.kind == DiskOperation.Kind.SYNC && file(operation).kind() == FileId.Kind.TABLE;
-    String words = String.valueOf(failed.getMessage());
-    if (!writing || words.contains("No space left") || words.contains("quota exceeded")) {
-      return writing;
-    }
     long neededBytes =
         operation.kind == DiskOperation.Kind.CREATE ? operation.at : operation.length;
-    return FreeSpace.isLessThan(neededBytes, directory);
+    return writing && FreeSpace.explains(failed, neededBytes, directory);
   }
 
   private static String name(DiskOperation operation) {

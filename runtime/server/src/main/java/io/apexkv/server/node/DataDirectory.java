@@ -129,7 +129,7 @@ public final class DataDirectory implements Closeable {
 
   private static void makeDirectories(Path path, String what) throws StartRefused {
     try {
-      Files.createDirectories(path);
+      FileWrites.createDirectories(path);
     } catch (IOException failed) {
       throw new StartRefused(
           what + " can't be made: " + reason(failed) + ".", "Give a path where you may write.");
