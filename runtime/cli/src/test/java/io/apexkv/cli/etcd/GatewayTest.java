@@ -12,6 +12,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.cli.users.UserClient;
+import io.apexkv.console.text.JsonLine;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.ProtocolExtensions;
@@ -19,13 +20,20 @@ import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.server.access.Secrets;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.CallOptions;
+import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -43,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.core.JsonParser;
 
 /** The JSON gateway, as curl and Patroni use it. */
 @Tag("full")
@@ -375,5 +384,75 @@ class GatewayTest {
 
   private static void assertHas(String part, String answer) {
     assertTrue(answer.contains(part), answer);
+  }
+
+  @Test
+  void aTxnRunsUpToItsDepthLimitAndNamesItBeyond() throws Exception {
+    String put = "{'request_put':{'key':'ZA==','prev_kv':true}}";
+    String txn = "{'compare':[{'key':'ZA==','range_end':'ZQ==','result':'LESS','version':99}],";
+    try (RawEtcd grpc = new RawEtcd(own.endpoint.url())) {
+      var bytes =
+          KVGrpc.getTxnMethod().toBuilder(
+                  KVGrpc.getTxnMethod().getRequestMarshaller(),
+                  ProtoUtils.marshaller(Empty.getDefaultInstance()))
+              .build();
+      String json = txn + "'success':[" + put + "]}";
+      TxnRequest.Builder message = TxnRequest.newBuilder();
+      message.addSuccessBuilder().getRequestPutBuilder().setKey(RawEtcd.bytes("d"));
+      for (int depth = 1; depth <= 200; depth++) {
+        TxnRequest request = message.build();
+        if (depth == 63) {
+          assertHas("'response_put':", post(url, "kv/txn", json));
+          assertEquals("OK", RawEtcd.statusOf(() -> grpc.call(bytes, request)));
+        } else if (List.of(64, 65, 200).contains(depth)) {
+          assertTrue(post(url, "kv/txn", json).matches("400 .*at most 63 deep.*"));
+          String status = RawEtcd.statusOf(() -> grpc.call(bytes, request));
+          assertTrue(status.matches("INVALID_ARGUMENT: .*at most 63 deep.*"), status);
+        }
+        json = txn + "'success':[{'request_txn':" + json + "}]}";
+        message.clear().addSuccessBuilder().setRequestTxn(request);
+      }
+    }
+    String twoKinds = "{'request_range':{'key':'ZA=='},'request_put':{'key':'ZA=='}}";
+    assertHas("400 ", post(url, "kv/txn", "{'success':[" + twoKinds + "]}"));
+    assertHas("400 ", post(url, "kv/txn", "{'success':[null]}"));
+  }
+
+  /** OpenStack's etcd3gw parses each chunk as one message. */
+  @Test
+  void eachMessageOfAWatchIsOneChunk() throws Exception {
+    try (EtcdEndpoint small = own.anotherEndpoint("--call-memory=8m");
+        RawEtcd grpc = new RawEtcd(small.url());
+        Socket socket =
+            new Socket(InetAddress.getLoopbackAddress(), URI.create(small.url()).getPort())) {
+      String watch = "{'create_request':{'key':'Yy8=','range_end':'YzA=','prev_kv':true}}";
+      String request = "POST /v3/watch HTTP/1.1\r\nContent-Length: %d\r\n\r\n%s";
+      socket
+          .getOutputStream()
+          .write(request.formatted(watch.length(), watch.replace('\'', '"')).getBytes(UTF_8));
+      BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      in.lines().takeWhile(header -> !header.isEmpty()).forEach(_ -> {});
+      assertEquals(0, eventsOfChunk(in));
+      for (int bytes : List.of(1, 5000, 700_000, 700_001, 700_002, 700_003)) {
+        grpc.put("c/" + bytes, "v".repeat(bytes));
+        assertEquals(1, eventsOfChunk(in));
+      }
+      grpc.delete("c/", false); // this revision is streamed
+      assertEquals(6, eventsOfChunk(in));
+      grpc.put("c/last", "");
+      assertEquals(1, eventsOfChunk(in));
+    }
+  }
+
+  private static int eventsOfChunk(BufferedReader in) throws IOException {
+    int bytes = Integer.parseInt(in.readLine(), 16);
+    String line = in.readLine();
+    assertEquals(bytes, line.length() + 1);
+    assertEquals("", in.readLine());
+    try (JsonParser json = JsonLine.parser(line)) {
+      json.nextToken();
+      json.skipChildren();
+    }
+    return line.split("\"kv\":", -1).length - 1;
   }
 }

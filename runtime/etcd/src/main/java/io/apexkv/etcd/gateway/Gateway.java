@@ -137,6 +137,7 @@ public final class Gateway {
         .addLast(
             codec,
             new ContinueHandler(),
+            new ChunkJoiner(codec),
             writer,
             new GatewayConnection(this, client, meter, writer));
   }

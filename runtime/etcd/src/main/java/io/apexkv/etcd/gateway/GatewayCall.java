@@ -8,7 +8,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -16,6 +16,9 @@ import java.util.function.Consumer;
 
 /** Adapts one HTTP request and its response to a call of the etcd services. */
 final class GatewayCall<Q extends Message, R extends Message> implements OutboundStream<R> {
+
+  private static final String LINE_PREFIX = "{\"result\":";
+  private static final String LINE_SUFFIX = "}\n";
 
   private final GatewayResponse answer;
   private final SharedEvents sharedEvents;
@@ -91,8 +94,9 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
     if (inbound != null && SharedEvents.isShared(reply)) {
       WatchResponse response = (WatchResponse) reply;
       String head = GatewayJson.of(response.toBuilder().clearEvents().build());
-      answer.beginLine(
-          HttpResponseStatus.OK, "{\"result\":" + head.substring(0, head.length() - 1));
+      String text = LINE_PREFIX + head.substring(0, head.length() - 1);
+      answer.beginLine((long) ByteBufUtil.utf8Bytes(text) + sharedEvents.sizeOf(response, inbound));
+      answer.linePart(text);
       sharedEvents.send(response, answer.channel, inbound);
     } else {
       printer.accept(reply);
@@ -100,13 +104,26 @@ final class GatewayCall<Q extends Message, R extends Message> implements Outboun
     hasReplied = true;
   }
 
+  /** The text around the events counts with the head, and a separator with each event. */
+  @Override
+  public long sizeOfPart(WatchResponse part) {
+    if (part.hasHeader()) {
+      return ByteBufUtil.utf8Bytes(
+          LINE_PREFIX + GatewayJson.of(part) + "\"events\":[]" + LINE_SUFFIX);
+    }
+    return part.getEventsList().stream()
+        .mapToLong(event -> 1L + GatewayJson.of(event).length())
+        .sum();
+  }
+
   @Override
   public ReplyParts sendInParts(int totalBytes) {
-    parts =
-        isStream
-            ? new JsonParts(
-                text -> answer.beginLine(HttpResponseStatus.OK, text), "{\"result\":", "}\n")
-            : new JsonParts(answer::part, "", "");
+    if (isStream) {
+      answer.beginLine(totalBytes);
+      parts = new JsonParts(answer::linePart, LINE_PREFIX, LINE_SUFFIX);
+    } else {
+      parts = new JsonParts(answer::part, "", "");
+    }
     return parts;
   }
 

@@ -2,12 +2,14 @@ package io.apexkv.etcd.gateway;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.apexkv.console.text.JsonLine;
 import io.apexkv.etcd.service.ProtocolExtensions;
+import io.apexkv.etcd.service.RequestParser;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -49,6 +51,7 @@ final class GatewayJson {
 
   private final JsonParser in;
   private int values;
+  private int nesting;
 
   private GatewayJson(JsonParser in) {
     this.in = in;
@@ -96,32 +99,74 @@ final class GatewayJson {
           throw invalid("expected one object");
         }
         Message request = json.read(GatewaySchema.extended(empty.getDescriptorForType()));
-        requests.add(method.parseRequest(request.toByteString().newInput()));
+        requests.add(RequestParser.parse(method, request.toByteString().newInput()));
       }
     } catch (JacksonException notJson) {
       throw invalid(notJson.getOriginalMessage());
-    } catch (InvalidProtocolBufferException mismatch) {
-      throw invalid(String.valueOf(mismatch.getMessage()));
     }
     return requests.isEmpty() ? List.of(empty) : requests;
   }
 
-  private Message read(Descriptor type) throws InvalidProtocolBufferException {
+  /** Reads nested messages itself, because protobuf's parser takes fewer than a Txn may have. */
+  private Message read(Descriptor type) {
+    if (nesting++ > RequestParser.MAX_NESTING) {
+      throw RequestParser.TOO_DEEP.asRuntimeException();
+    }
     DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-    JsonFormat.parser().merge(JsonLine.object(out -> copyKnownFields(type, out)), message);
+    try {
+      JsonFormat.parser().merge(JsonLine.object(out -> readKnownFields(message, out)), message);
+    } catch (InvalidProtocolBufferException mismatch) {
+      throw invalid(String.valueOf(mismatch.getMessage()));
+    }
+    nesting--;
     return message.build();
   }
 
-  private void copyKnownFields(Descriptor type, JsonGenerator out) {
+  /** Adds the nested messages to the message, and copies all other fields to the generator. */
+  private void readKnownFields(Message.Builder message, JsonGenerator out) {
     while (in.nextToken() == JsonToken.PROPERTY_NAME) {
       String name = in.currentName();
       count();
       in.nextToken();
-      type.getFields().stream()
-          .filter(field -> field.getName().equals(name) || field.getJsonName().equals(name))
-          .findAny()
-          .ifPresentOrElse(field -> copyField(field, out.writeName(name)), in::skipChildren);
+      FieldDescriptor field =
+          message.getDescriptorForType().getFields().stream()
+              .filter(each -> each.getName().equals(name) || each.getJsonName().equals(name))
+              .findAny()
+              .orElse(null);
+      if (field == null || in.hasToken(JsonToken.VALUE_NULL)) {
+        in.skipChildren();
+      } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+        readNested(field, message);
+      } else {
+        copyField(field, out.writeName(name));
+      }
     }
+  }
+
+  private void readNested(FieldDescriptor field, Message.Builder message) {
+    OneofDescriptor union = field.getContainingOneof();
+    if (field.isRepeated()
+        ? message.getRepeatedFieldCount(field) > 0
+        : union == null ? message.hasField(field) : message.hasOneof(union)) {
+      throw invalid("the field '" + field.getName() + "' contradicts an earlier field");
+    }
+    if (!field.isRepeated()) {
+      message.setField(field, readObject(field));
+    } else if (in.hasToken(JsonToken.START_ARRAY)) {
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        count();
+        message.addRepeatedField(field, readObject(field));
+      }
+    } else {
+      throw wrongType(field);
+    }
+  }
+
+  private Message readObject(FieldDescriptor field) {
+    if (!in.hasToken(JsonToken.START_OBJECT)) {
+      throw wrongType(field);
+    }
+    return read(field.getMessageType());
   }
 
   private void copyField(FieldDescriptor field, JsonGenerator out) {
@@ -141,20 +186,18 @@ final class GatewayJson {
     boolean isText =
         field.getType() == FieldDescriptor.Type.BYTES
             || field.getType() == FieldDescriptor.Type.STRING;
-    if (in.hasToken(JsonToken.START_OBJECT) && field.getType() == FieldDescriptor.Type.MESSAGE) {
-      out.writeStartObject();
-      copyKnownFields(field.getMessageType(), out);
-      out.writeEndObject();
-    } else if (isText
-        ? in.hasToken(JsonToken.VALUE_STRING) || in.hasToken(JsonToken.VALUE_NULL)
-        : SCALAR.matcher(in.getString()).matches()) {
+    if (isText ? in.hasToken(JsonToken.VALUE_STRING) : SCALAR.matcher(in.getString()).matches()) {
       out.copyCurrentEvent(in);
     } else if (!isText && DECIMAL.matcher(in.getString()).matches()) {
       // Not through a double, which would round a lease's id. Protobuf refuses fractions.
       out.writeNumber(new BigDecimal(in.getString()).stripTrailingZeros().toPlainString());
     } else {
-      throw invalid("the field '" + field.getName() + "' has a value of another type");
+      throw wrongType(field);
     }
+  }
+
+  private static StatusRuntimeException wrongType(FieldDescriptor field) {
+    return invalid("the field '" + field.getName() + "' has a value of another type");
   }
 
   private void count() {

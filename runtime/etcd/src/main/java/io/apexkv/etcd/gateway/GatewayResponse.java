@@ -22,6 +22,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import java.util.function.LongConsumer;
 
 /** The HTTP response to one gateway request: a JSON object, or a stream of JSON lines. */
@@ -102,12 +103,19 @@ final class GatewayResponse {
 
   /** Only the status of the first line is sent. */
   void line(HttpResponseStatus status, String json) {
-    beginLine(status, json + "\n");
+    begin(status);
+    linePart(json + "\n");
   }
 
-  /** Like {@link #line}, but the caller writes whatever the text lacks. */
-  void beginLine(HttpResponseStatus status, String text) {
-    begin(status);
+  /** Begins a line of this size, with its newline, that the caller writes in parts. */
+  void beginLine(long bytes) {
+    begin(HttpResponseStatus.OK);
+    if (isChunked && !(channel instanceof Http2StreamChannel)) {
+      var _ = channel.write(new ChunkJoiner.Chunk(bytes));
+    }
+  }
+
+  void linePart(String text) {
     ByteBuf bytes = bytesOf(text);
     long charged = (long) bytes.readableBytes() + InboundStream.WRITE_OVERHEAD_BYTES;
     onBuffered.accept(charged);

@@ -44,8 +44,12 @@ public final class SharedEvents {
         && response.getSerializedSize() >= MIN_SHARED_BYTES;
   }
 
-  /** Sends the events of a response, after the caller has written its other fields. */
-  public void send(WatchResponse response, Channel channel, InboundStream<?> inbound) {
+  /** How many bytes {@link #send} writes. */
+  int sizeOf(WatchResponse response, InboundStream<?> inbound) {
+    return encode(response, inbound).bytes().readableBytes();
+  }
+
+  private Encoded encode(WatchResponse response, InboundStream<?> inbound) {
     Object key = Equivalence.identity().<Event>pairwise().wrap(response.getEventsList());
     Encoded encoded = recent.get(key);
     if (encoded == null) {
@@ -59,6 +63,12 @@ public final class SharedEvents {
             bytes.release();
           });
     }
+    return encoded;
+  }
+
+  /** Sends the events of a response, after the caller has written its other fields. */
+  public void send(WatchResponse response, Channel channel, InboundStream<?> inbound) {
+    Encoded encoded = encode(response, inbound);
     SharedBytes charge = encoded.charge();
     inbound.buffered(charge);
     channel

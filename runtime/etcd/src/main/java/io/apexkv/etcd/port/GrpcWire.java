@@ -3,6 +3,7 @@ package io.apexkv.etcd.port;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
+import io.apexkv.etcd.service.RequestParser;
 import io.apexkv.kernel.base.Nullable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -154,7 +155,7 @@ final class GrpcWire {
     }
     boolean isCompressed = in.readBoolean();
     ByteBuf message = in.skipBytes(Integer.BYTES).readSlice(bytes);
-    return method.parseRequest(new MessageStream(isCompressed ? gunzip(message) : message));
+    return RequestParser.parse(method, new MessageStream(isCompressed ? gunzip(message) : message));
   }
 
   private static ByteBuf gunzip(ByteBuf message) {

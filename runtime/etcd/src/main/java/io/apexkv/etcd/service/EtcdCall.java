@@ -13,6 +13,7 @@ import io.apexkv.etcd.link.LeaderTimeouts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.UserTable;
 import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.ByteBuffer;
@@ -515,6 +516,11 @@ final class EtcdCall<R> {
     if (!hasEnded) {
       run(() -> replies.send(reply)); // one caller's exception must not reach the hub
     }
+  }
+
+  /** See {@link OutboundStream#sizeOfPart}. */
+  long sizeOfPart(WatchResponse part) {
+    return replies.sizeOfPart(part);
   }
 
   /** See {@link OutboundStream#sendInParts}. */

@@ -1,5 +1,6 @@
 package io.apexkv.etcd.service;
 
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 
 /** The outbound side of an etcd RPC. Called on the services' thread, and must not block. */
@@ -21,9 +22,17 @@ public interface OutboundStream<R> {
   void send(R reply);
 
   /**
+   * The size of a part of a watch response in this transport's encoding. A part has either the
+   * header or events. The sizes of all parts add up to that of the response.
+   */
+  default long sizeOfPart(WatchResponse part) {
+    return part.getSerializedSize();
+  }
+
+  /**
    * Starts a reply that is too large to buffer. No other reply may be sent until it is closed.
    *
-   * @param totalBytes the serialized size of the reply
+   * @param totalBytes the serialized size of the reply; for a watch, by {@link #sizeOfPart}
    */
   default ReplyParts sendInParts(int totalBytes) {
     throw new UnsupportedOperationException("this transport takes only whole replies");

@@ -5,6 +5,7 @@ import io.apexkv.client.history.HistoryStep;
 import io.apexkv.client.history.KeyComparison;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.RangeQuery;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.PutRequest;
@@ -47,14 +48,15 @@ final class TxnSteps {
 
   /** The limit is per operation list. A nested Txn gets what the longest list leaves. */
   static List<HistoryStep> of(TxnRequest txn, int maxOperations) {
-    return List.of(choice(txn, maxOperations));
+    return List.of(choice(txn, maxOperations, 1));
   }
 
   private static List<HistoryStep> afterRead(KeyInterval keys, HistoryStep step) {
     return List.of(new HistoryStep.Read(RangeQuery.of(keys)), step);
   }
 
-  private static HistoryStep choice(TxnRequest txn, int maxOperations) {
+  private static HistoryStep choice(TxnRequest txn, int maxOperations, int depth) {
+    EtcdErrors.require(depth <= RevisionRequest.MAX_DEPTH, RequestParser.TOO_DEEP);
     int left =
         maxOperations
             - Math.max(
@@ -63,10 +65,13 @@ final class TxnSteps {
     List<KeyComparison> comparisons = new ArrayList<>(txn.getCompareCount());
     txn.getCompareList().forEach(compare -> comparisons.add(comparison(compare)));
     return new HistoryStep.If(
-        comparisons, branch(txn.getSuccessList(), left), branch(txn.getFailureList(), left));
+        comparisons,
+        branch(txn.getSuccessList(), left, depth),
+        branch(txn.getFailureList(), left, depth));
   }
 
-  private static List<HistoryStep> branch(List<RequestOp> operations, int maxNestedOperations) {
+  private static List<HistoryStep> branch(
+      List<RequestOp> operations, int maxNestedOperations, int depth) {
     List<HistoryStep> steps = new ArrayList<>(operations.size());
     for (RequestOp each : operations) {
       switch (each.getRequestCase()) {
@@ -74,7 +79,7 @@ final class TxnSteps {
             steps.add(new HistoryStep.Read(EtcdRanges.query(each.getRequestRange()).counting()));
         case REQUEST_PUT -> steps.addAll(of(each.getRequestPut()));
         case REQUEST_DELETE_RANGE -> steps.addAll(of(each.getRequestDeleteRange()));
-        case REQUEST_TXN -> steps.add(choice(each.getRequestTxn(), maxNestedOperations));
+        case REQUEST_TXN -> steps.add(choice(each.getRequestTxn(), maxNestedOperations, depth + 1));
         case REQUEST_NOT_SET -> throw EtcdErrors.KEY_NOT_FOUND.asRuntimeException();
       }
     }

@@ -243,7 +243,7 @@ final class WatchCall {
 
       private final long revision;
 
-      /** The serialized size of the events that are measured, and not sent yet. */
+      /** The encoded size of the events that are measured, and not sent yet. */
       private long unsentBytes;
 
       private @Nullable ReplyParts parts;
@@ -254,26 +254,27 @@ final class WatchCall {
 
       @Override
       public void measure(List<KeyChange> changes) {
-        unsentBytes += partOf(changes).getSerializedSize();
+        unsentBytes += call.sizeOfPart(partOf(changes));
       }
 
       @Override
       public void send(List<KeyChange> changes) {
         WatchResponse part = partOf(changes);
-        if (part.getSerializedSize() > unsentBytes) {
+        long bytes = call.sizeOfPart(part);
+        if (bytes > unsentBytes) {
           call.abort();
         } else if (part.getEventsCount() > 0 && !call.hasEnded()) {
-          call.enter(() -> write(part)); // a refusal must not reach the hub
+          call.enter(() -> write(part, bytes)); // a refusal must not reach the hub
         }
       }
 
-      private void write(WatchResponse part) {
+      private void write(WatchResponse part, long bytes) {
         if (!wantsFragments && parts == null) {
           WatchResponse head = reply(id, revision).build();
-          parts = call.sendInParts(head.getSerializedSize() + unsentBytes);
+          parts = call.sendInParts(call.sizeOfPart(head) + unsentBytes);
           parts.add(head);
         }
-        unsentBytes -= part.getSerializedSize();
+        unsentBytes -= bytes;
         isInsideRevision = unsentBytes > 0;
         if (parts == null) {
           Watcher.this.send(part.getEventsList(), revision, !isInsideRevision);
