@@ -14,6 +14,8 @@ import java.util.List;
  * <p>Libraries take an error inside an array for a value. So MGET keeps its values until it has
  * all. Only if they are too many to keep, they go to the client as they come. Then an error closes
  * the connection.
+ *
+ * <p>A deletion in a quorum keyspace does not look at its key, so a read precedes it for the count.
  */
 final class KeyByKey implements Errand {
 
@@ -42,6 +44,12 @@ final class KeyByKey implements Errand {
   private boolean isCareful;
   private int refusals;
 
+  /** Whether the read before a deletion was sent, and whether it was answered. */
+  private boolean hasAskedRead;
+
+  private boolean hasRead;
+  private @Nullable RedisError readFailure;
+
   /**
    * @param words a copy that the errand may keep
    * @throws RedisError if a key is invalid
@@ -61,7 +69,9 @@ final class KeyByKey implements Errand {
     if (asked == words.count() || (isCareful && talk.isOwed())) {
       return false;
     }
-    talk.port.frame.begin(request).putString(words, asked++);
+    hasAskedRead = readsFirst() && !hasAskedRead;
+    talk.port.frame.begin(hasAskedRead ? ClientCommand.GET : request).putString(words, asked);
+    asked += hasAskedRead ? 0 : 1;
     if (command != RedisCommand.MGET) {
       talk.port.frame.omitValue();
     }
@@ -69,12 +79,22 @@ final class KeyByKey implements Errand {
     return true;
   }
 
+  private boolean readsFirst() {
+    return command.isDeletion() && talk.isInQuorumKeyspace();
+  }
+
   @Override
   public void answered(AnswerReader answer) {
-    if (stale > 0) {
+    hasRead = readsFirst() && !hasRead;
+    if (hasRead) {
+      readFailure = answer.isFailure() ? answer.failure() : null;
+      found += readFailure == null && answer.next() && answer.isFound() ? 1 : 0;
+    } else if (stale > 0) {
       stale--;
     } else if (answer.isFailure()) {
       fail(answer);
+    } else if (readFailure != null) {
+      throw partly(readFailure);
     } else {
       answered++;
       refusals = 0;
@@ -85,7 +105,7 @@ final class KeyByKey implements Errand {
 
   private void fail(AnswerReader answer) {
     if (request == ClientCommand.DEL) {
-      throw partly(answer.failure());
+      throw words.count() == 2 ? answer.failure() : partly(answer.failure());
     }
     if (answer.isError(ErrorWord.BUSY) && ++refusals < GroupRequest.ATTEMPTS) {
       stale = asked - answered - 1;
@@ -102,8 +122,7 @@ final class KeyByKey implements Errand {
   private void take(AnswerReader answer) {
     RespWriter out = talk.port.out;
     if (command != RedisCommand.MGET) {
-      boolean isBlind = command.isDeletion() && talk.isInQuorumKeyspace();
-      found += isBlind || answer.isFound() ? 1 : 0;
+      found += !readsFirst() && answer.isFound() ? 1 : 0;
       if (answered == words.count()) {
         out.integer(found);
       }

@@ -281,7 +281,7 @@ final class KeyCommands {
     return until - from;
   }
 
-  private static RedisError invalidTime(RedisCommand command) {
+  static RedisError invalidTime(RedisCommand command) {
     return RedisError.failed("invalid expire time in '" + command.word() + "' command");
   }
 }

@@ -30,6 +30,7 @@ final class LocalCommands {
         talk.multi.discard();
         out.ok();
       }
+      case SCRIPT -> ScriptCommands.script(words, out);
       case APEXKV -> AdminCommands.run(words, talk);
       case INFO -> ServerFacts.info(words, talk.port, talk.sink().badge().known().table());
       case COMMAND -> ServerFacts.command(words, out);

@@ -49,7 +49,7 @@ final class RedisAuthorizer {
     }
     String selected = conversation.keyspace;
     String denial;
-    if (selected != null && command.lastKey() != 0) {
+    if (selected != null && command.lastKey(words) != 0) {
       Keyspace quorum = authContext.known().keyspaces().named(selected); // else the kernel refuses
       denial = quorum == null ? null : keyDenial(command, words, permissions, quorum.id());
     } else {

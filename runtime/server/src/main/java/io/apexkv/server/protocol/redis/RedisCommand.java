@@ -44,6 +44,8 @@ enum RedisCommand {
   EXPIRETIME(2, Family.READ),
   PEXPIRETIME(2, Family.READ),
   TOUCH(-2, Family.READ, 1),
+  EVAL(-3, Family.WRITE),
+  EVALSHA(-3, Family.WRITE),
   SCAN(-2, Family.WALK),
   KEYS(2, Family.WALK),
   DBSIZE(1, Family.WALK),
@@ -66,6 +68,7 @@ enum RedisCommand {
   INFO(-1, Family.LOCAL),
   COMMAND(-1, Family.LOCAL),
   CONFIG(-2, Family.LOCAL),
+  SCRIPT(-2, Family.LOCAL),
   APEXKV(-2, Family.LOCAL),
   CLUSTER(-2, Family.LOCAL);
 
@@ -73,7 +76,7 @@ enum RedisCommand {
   enum Family {
     /** {@link KeyCommands} or {@link ValueCommands}; it changes nothing. */
     READ,
-    /** The same; it may change keys. */
+    /** The same, or {@link ScriptCommands}; it may change keys. */
     WRITE,
     /** It needs a {@link KeyWalk}. No transaction can have it. */
     WALK,
@@ -86,8 +89,7 @@ enum RedisCommand {
   static final List<RedisCommand> ALL = List.of(values());
 
   private static final List<String> SCRIPTING =
-      List.of(
-          "EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT", "FCALL", "FCALL_RO", "FUNCTION");
+      List.of("EVAL_RO", "EVALSHA_RO", "FCALL", "FCALL_RO", "FUNCTION");
 
   /** So many bytes of a client's words are repeated in an error, as in Redis. */
   static final int QUOTED_BYTES = 128;
@@ -139,12 +141,7 @@ enum RedisCommand {
   private static RedisError unknown(RedisWords words) {
     for (String command : SCRIPTING) {
       if (words.is(0, command)) {
-        // Not "unknown command": Redisson retries a script forever after that reply.
-        return RedisError.failed(
-            "UNSUPPORTED: "
-                + command
-                + " needs Lua scripting, which ApexKV does not have. Use WATCH and MULTI, or the"
-                + " locks of ApexKV's clients; see docs/reference/redis.md");
+        return KnownScript.unsupported(command);
       }
     }
     StringBuilder arguments = new StringBuilder();
@@ -172,17 +169,24 @@ enum RedisCommand {
     if (keyStep > 0) {
       return -1;
     }
-    return hasTarget() ? 2 : isAboutKeys() ? 1 : 0;
+    return hasTarget() ? 2 : isAboutKeys() && !isScript() ? 1 : 0;
   }
 
   /** The same in these words. */
   int lastKey(RedisWords words) {
+    if (isScript()) {
+      return KnownScript.hasOneKey(words) ? KnownScript.KEY : 0;
+    }
     return keyStep > 0 ? words.count() - 1 : lastKey();
   }
 
   /** Whether a word from 1 to that of its last key is a key. */
   boolean isKey(int word) {
-    return keyStep != 2 || word % 2 == 1;
+    return isScript() ? word == KnownScript.KEY : keyStep != 2 || word % 2 == 1;
+  }
+
+  boolean isScript() {
+    return this == EVAL || this == EVALSHA;
   }
 
   private boolean hasTarget() {

@@ -18,6 +18,8 @@ final class RedisCommands {
     try {
       RedisCommand command = allowed(words, talk);
       if (!command.isAboutKeys()
+          || command.isScript()
+          || (command.isDeletion() && talk.isInQuorumKeyspace())
           || command == RedisCommand.MGET
           || ValueCommands.has(command)
           || words.count() > 1 + 2 * Clauses.MOST) {
@@ -33,9 +35,7 @@ final class RedisCommands {
       if (form != ReplyForm.VALUE && !(form == ReplyForm.LENGTH && talk.isInQuorumKeyspace())) {
         port.frame.omitValue();
       }
-      // A deletion in a quorum keyspace does not look at the key.
-      boolean isBlind = talk.isInQuorumKeyspace() && command.isDeletion();
-      talk.request(isBlind ? ReplyForm.ONE_IF_RAN : form);
+      talk.request(form);
       return true;
     } catch (RedisError invalid) {
       return false;
@@ -47,6 +47,9 @@ final class RedisCommands {
     RedisCommand command = RedisCommand.of(words);
     RedisAuthorizer.require(command, words, talk);
     KeyspaceCommands.require(command, words, talk);
+    if (command.isScript()) {
+      KnownScript.require(command, words);
+    }
     return command;
   }
 
@@ -57,6 +60,9 @@ final class RedisCommands {
    * @throws RedisError with its reply
    */
   static @Nullable Errand begin(RedisWords words, Conversation talk) {
+    if (!talk.multi.isOpen() && CounterErrand.isFor(RedisCommand.of(words), words)) {
+      return new CounterErrand(talk, () -> aboutKeys(allowed(words, talk), words, talk));
+    }
     RedisCommand command = talk.multi.isOpen() ? queue(words, talk) : allowed(words, talk);
     if (command == null) {
       return null;

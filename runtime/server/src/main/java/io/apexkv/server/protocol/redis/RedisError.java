@@ -78,6 +78,11 @@ final class RedisError extends RuntimeException {
     return line.startsWith(UNKNOWN) ? failed("NO_LEADER: " + sentence()) : this;
   }
 
+  /** Whether the command may have changed keys. */
+  boolean isUnknown() {
+    return line.startsWith(UNKNOWN);
+  }
+
   /** Whether a right or a login is missing. */
   boolean isOfRights() {
     return line.startsWith(NOPERM) || line.startsWith("NOAUTH ");

@@ -51,6 +51,7 @@ final class RedisTransaction implements Errand {
   private final SpeculativeReads reads;
   private final KeyCommands keyCommands;
   private final ValueCommands valueCommands;
+  private final ScriptCommands scriptCommands;
   private final PolicyWait policy;
   private final List<Part> parts = new ArrayList<>();
   private final ArrayDeque<GroupRequest> requests = new ArrayDeque<>();
@@ -87,6 +88,7 @@ final class RedisTransaction implements Errand {
     reads = new SpeculativeReads(plan);
     keyCommands = new KeyCommands(plan, () -> nowMillis);
     valueCommands = new ValueCommands(plan, reads, nowMillis);
+    scriptCommands = new ScriptCommands(plan, reads);
     policy = new PolicyWait(conversation);
     heldBytes = conversation.errandBytes();
     beginPlan();
@@ -114,7 +116,7 @@ final class RedisTransaction implements Errand {
     parts.clear();
     requests.clear();
     countedClauses = 0;
-    if (isExec || ValueCommands.has(commands.getFirst().command())) {
+    if (isExec || readsFirst(commands.getFirst())) {
       reads.beginPlan();
     } else {
       plan.beginAlone();
@@ -125,6 +127,12 @@ final class RedisTransaction implements Errand {
         plan.ifVersion(each.mark(), 0, each.markVersion());
       }
     }
+  }
+
+  private static boolean readsFirst(Queued queued) {
+    return queued.command().isScript()
+        ? !KnownScript.require(queued.command(), queued.words()).isCounter()
+        : ValueCommands.has(queued.command());
   }
 
   @Override
@@ -212,9 +220,11 @@ final class RedisTransaction implements Errand {
     int before = plan.operations();
     try {
       RedisReply reply =
-          ValueCommands.has(command)
-              ? valueCommands.add(command, words)
-              : keyCommands.add(command, words);
+          command.isScript()
+              ? scriptCommands.add(KnownScript.require(command, words), words)
+              : ValueCommands.has(command)
+                  ? valueCommands.add(command, words)
+                  : keyCommands.add(command, words);
       return new Part(reply, plan.operations() - before);
     } catch (RedisError invalid) {
       return new Part(RedisReply.error(invalid), 0);

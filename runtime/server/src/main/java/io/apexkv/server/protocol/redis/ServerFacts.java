@@ -232,13 +232,13 @@ final class ServerFacts {
     boolean flushes = command == RedisCommand.FLUSHALL || command == RedisCommand.FLUSHDB;
     return switch (command.family) {
       case READ -> "readonly";
-      case WRITE -> "write";
+      case WRITE -> command.isScript() ? "movablekeys" : "write";
       case WALK -> flushes ? "write" : "readonly";
       case CONTROL, LOCAL -> "noscript";
     };
   }
 
-  private static void requireFewWords(RedisWords words) {
+  static void requireFewWords(RedisWords words) {
     if (words.count() > MOST_WORDS) {
       throw RedisError.failed("this command has at most " + MOST_WORDS + " words");
     }

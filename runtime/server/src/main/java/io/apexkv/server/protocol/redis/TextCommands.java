@@ -2,12 +2,18 @@ package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.wire.ClientCommand;
 import java.nio.ByteBuffer;
+import java.util.regex.Pattern;
 
 /**
  * The text protocol: PING, GET, SET, DEL, KEYS and SELECT, in lines that end with a line feed
  * alone.
  */
 final class TextCommands {
+
+  /** A value that Redis would read as a shorter one with options of SET. */
+  private static final Pattern WITH_OPTIONS =
+      Pattern.compile(
+          "(?is) *+(\\S++|\".*\"|'.*')( ++(NX|XX|GET|KEEPTTL|[EP]X(AT)? ++\\d++)){1,4} *+");
 
   private TextCommands() {}
 
@@ -50,7 +56,7 @@ final class TextCommands {
     if (words.count() == 2 && words.is(0, "GET")) {
       frame.begin(ClientCommand.GET).putString(words, 1);
       talk.request(ReplyForm.TEXT_VALUE);
-    } else if (words.count() == 3 && words.is(0, "SET")) {
+    } else if (words.count() == 3 && words.is(0, "SET") && !hasOptions(words)) {
       frame.begin(ClientCommand.PUT).putString(words, 1).putString(words, 2);
       talk.request(ReplyForm.TEXT_OK);
     } else if (words.count() == 2 && words.is(0, "DEL")) {
@@ -60,6 +66,16 @@ final class TextCommands {
       return false;
     }
     return true;
+  }
+
+  private static boolean hasOptions(RedisWords set) {
+    int end = set.offset(2) + set.length(2);
+    for (int at = set.offset(2); at < end; at++) {
+      if (set.buffer().get(at) == ' ') {
+        return WITH_OPTIONS.matcher(set.text(2, set.length(2))).matches();
+      }
+    }
+    return false;
   }
 
   static boolean isPing(RedisWords words) {
@@ -76,6 +92,11 @@ final class TextCommands {
    * @throws RedisError if the line is something else
    */
   static Errand keys(RedisWords words, Conversation talk) {
+    if (words.count() == 3 && words.is(0, "SET")) {
+      throw RedisError.failed(
+          "this value ends with options of Redis' SET, which the text protocol does not have. End"
+              + " the line with CR LF; then they apply, unless they are inside quotes");
+    }
     if (words.count() > 2 || !words.is(0, "KEYS")) {
       throw RedisError.failed(
           "expected PING, GET key, SET key value, DEL key, KEYS [prefix] or SELECT keyspace; for a"

@@ -9,6 +9,8 @@
  *   <li>Words to requests: {@code RedisCommands} and {@code TextCommands} choose the way; {@code
  *       KeyCommands} and {@code ValueCommands} fill a {@code ClausePlan}, with the help of {@code
  *       SpeculativeReads}. It becomes a {@code RequestFrame}.
+ *   <li>Scripts: {@code KnownScript} recognizes them, {@code ScriptCommands} fills their plan, and
+ *       {@code CounterErrand} reports the failure of an increment.
  *   <li>Answers to bytes: {@code AnswerReader}, {@code RedisReply}, {@code RespWriter}.
  *   <li>An <em>errand</em> is a command of several requests: {@code RedisTransaction} with a {@code
  *       GroupRequest} or a {@code LongTxnRequest}, {@code KeyByKey}, {@code WatchErrand} with

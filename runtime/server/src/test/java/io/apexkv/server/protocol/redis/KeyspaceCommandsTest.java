@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Placement;
@@ -84,6 +85,15 @@ class KeyspaceCommandsTest {
         "-ERR NO_QUORUM: too few\r\n".repeat(2)
             + "-UNKNOWN some keys may have been deleted, but then: NO_QUORUM: too few\r\n",
         client.replies());
+  }
+
+  @Test
+  void aDeletionWhoseReadFailsHasNoCount() {
+    ScriptedConnection client = inCarts();
+    client.receive("DEL a\r\n");
+    client.error("NO_QUORUM: too few");
+    client.answer(ClientAnswer.OK);
+    assertTrue(client.replies().startsWith("-UNKNOWN some keys may have been deleted"));
   }
 
   @Test

@@ -78,8 +78,8 @@ class RedisClusterTest {
         SELECT default => +OK
         MGET a b => *["linearizable", $-1]
         SELECT 1 => +OK
-        DEL c => :1
-        UNLINK a b c => :3
+        DEL c => :0
+        UNLINK a b a c => :2
         EXISTS a b => :0
         RESET => +RESET
         GET a => "linearizable"

@@ -260,12 +260,50 @@ class RedisCodecTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"eval", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT", "FCALL", "FUNCTION"})
+  @ValueSource(strings = {"eval", "EVAL_RO", "EVALSHA_RO", "SCRIPT", "FCALL", "FUNCTION"})
   void scriptsGetAnErrorThatRedissonDoesNotRetry(String command) {
     client.receive(array(command, "x", "0"));
     String reply = client.replies();
     assertTrue(reply.startsWith("-ERR UNSUPPORTED: ") && reply.contains("Lua"), reply);
+  }
+
+  /** After a reply with ERR or UNKNOWN, django-redis counts with GET and SET. */
+  @Test
+  void aCounterScriptThatFailsGetsAConnectionError() {
+    String increment = array("EVALSHA", KnownScript.INCREMENT_IF_PRESENT.digest, "1", "n", "1");
+    client.receive(increment);
+    client.error("NO_LEADER: an election runs");
+    assertEquals("-LOADING NO_LEADER: an election runs\r\n", client.replies());
+    client.receive(array("EVAL", "return 0 + redis.call('INCRBY', KEYS[1], 1)", "1", "n"));
+    assertTrue(client.replies().startsWith("-LOADING UNSUPPORTED: this script needs Lua"));
+    client.receive(increment + "SET n 1\r\n");
+    client.error("UNKNOWN: the leader has changed");
+    assertEquals("", client.replies());
+    assertTrue(client.ending.contains("the leader has changed"), client.ending);
+    assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void aLocksScriptIsNotRepeatedAfterAnUnknownOutcome() {
+    client.receive(array("EVALSHA", KnownScript.RELEASE.digest, "1", "lock", "me"));
+    client.error("UNKNOWN: the leader has changed");
+    assertEquals("-UNKNOWN the leader has changed\r\n", client.replies());
+    assertEquals(List.of(), pending());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "me NX, true",
+    "me ex 60, true",
+    "'\"two words\" PXAT 5 XX GET ', true",
+    "NX, false",
+    "me EX wife, false",
+    "what you get, false"
+  })
+  void aLineOfTextStoresNoOptionsOfRedis(String value, boolean isRefused) {
+    client.receive("PING\nSET k " + value + "\n");
+    assertEquals(isRefused, client.replies().contains("ERROR this value ends with options"));
+    assertEquals(isRefused ? List.of() : List.of(ClientCommand.PUT), pending());
   }
 
   @Test

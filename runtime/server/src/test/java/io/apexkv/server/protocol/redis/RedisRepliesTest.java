@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class RedisRepliesTest {
 
+  private static final Pattern SCRIPT = Pattern.compile("<([A-Z_]+)>");
+
   @AutoClose private static RedisNodes nodes;
   @AutoClose private RedisSocket client;
 
@@ -42,7 +44,10 @@ class RedisRepliesTest {
     assertEquals("+OK", client.call("FLUSHALL"));
   }
 
-  /** {@code -Dredis.port=6379} checks the file against a real Redis, and deletes all its keys. */
+  /**
+   * {@code -Dredis.port=6379} checks the file against a real Redis, and deletes all its keys. That
+   * Redis must have loaded each {@link KnownScript}.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"one by one", "pipelined", "inline"})
   void theRepliesAreThoseOfRedis(String how) throws IOException {
@@ -74,7 +79,11 @@ class RedisRepliesTest {
     try (InputStream file = RedisRepliesTest.class.getResourceAsStream("like-redis.txt")) {
       for (String text : new String(file.readAllBytes(), StandardCharsets.UTF_8).split("\n\n")) {
         stories.add(
-            text.lines().filter(l -> !l.startsWith("#")).map(l -> l.split(" => ")).toList());
+            text.lines()
+                .filter(l -> !l.startsWith("#"))
+                .map(l -> SCRIPT.matcher(l).replaceAll(n -> KnownScript.valueOf(n.group(1)).digest))
+                .map(l -> l.split(" => "))
+                .toList());
       }
     }
     return stories;
@@ -275,6 +284,23 @@ class RedisRepliesTest {
       client.call("APPEND a " + value.substring(0, 60_000));
     }
     assertEquals('"' + value + '"', client.call("SET a x GET"));
+  }
+
+  @Test
+  void aScriptThatCannotRunChangesNothing() throws IOException {
+    client.assertPipeline(
+        """
+        EVALSHA INCREMENT 0 n 1 => -ERR wrong number of keys
+        EVALSHA INCREMENT 2 n m 1 => -ERR wrong number of keys
+        EVALSHA INCREMENT 1 n => -ERR wrong number of keys
+        SCRIPT LOAD return => -ERR UNSUPPORTED: this script needs Lua
+        MULTI => +OK
+        EVALSHA INCREMENT 1 n 1 => +QUEUED
+        EVAL return 0 => -ERR UNSUPPORTED: this script needs Lua
+        EXEC => -EXECABORT
+        DBSIZE => :0
+        """
+            .replace("INCREMENT", KnownScript.INCREMENT.digest));
   }
 
   @Test
