@@ -1,6 +1,6 @@
 # From the top of the repository, or of an unpacked archive for Linux (docs/guides/deploy.md):
 #   docker build -f deploy/Dockerfile -t apexkv .
-#   docker run -p 127.0.0.1:7001:7001 --stop-timeout 15 -v apexkv:/data apexkv --id 1 --port 7001
+#   docker run -p 127.0.0.1:7001:7001 --stop-timeout 15 -v apexkv:/data apexkv --id 1 --port 7001 --allow-plain-text
 
 # Debian or Ubuntu with a JDK 25.
 ARG BUILD_IMAGE=docker.io/library/eclipse-temurin:25-jdk

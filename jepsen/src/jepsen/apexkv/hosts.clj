@@ -60,7 +60,7 @@
   "Arguments of `apex node`. Logs are small, so that jepsen.apexkv.absence can overwrite them in seconds. A server that joined has its id
   and its peers in its data directory."
   [{:keys [id addresses joined? election-timeout cold?]}]
-  (concat ["node" "--port" port "--bind" "0.0.0.0" "--data-dir" data "--cluster-key" key-file]
+  (concat ["node" "--allow-plain-text" "--port" port "--bind" "0.0.0.0" "--data-dir" data "--cluster-key" key-file]
           (when-not joined? ["--id" id "--peers" (peers addresses)])
           (when cold? ["--spill-at" "1k"])
           ["--memory" "256m" "--segment-bytes" (str segment-mib "m") "--log-budget" (str log-budget-mib "m")

@@ -22,6 +22,7 @@ public final class ApexNodeBuilder {
   List<String> members = List.of();
   @Nullable Path clusterKey;
   @Nullable NodeFiles certificates;
+  boolean allowsPlainText;
   long memoryBytes = 128L << 20;
   @Nullable Duration electionTimeout;
   Duration startTimeout = Duration.ofMinutes(2);
@@ -66,7 +67,7 @@ public final class ApexNodeBuilder {
 
   /**
    * Requires mutual TLS, and admits only peers and clients that hold the cluster key. Default:
-   * plaintext without authentication.
+   * plaintext without authentication, and only on loopback.
    *
    * @param clusterKeyFile the secret that all members share, from {@code openssl rand -hex 32}
    */
@@ -87,6 +88,15 @@ public final class ApexNodeBuilder {
             Objects.requireNonNull(certificate),
             Objects.requireNonNull(key),
             Objects.requireNonNull(clientCa));
+    return this;
+  }
+
+  /**
+   * Lets a node without {@link #tls(Path)} listen beyond loopback. Whoever reaches its port can
+   * then read and write all keys.
+   */
+  public ApexNodeBuilder allowPlainText() {
+    allowsPlainText = true;
     return this;
   }
 

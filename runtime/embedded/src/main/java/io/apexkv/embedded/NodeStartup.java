@@ -24,6 +24,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.disk.ChecksummedTextFile;
 import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.server.node.ExposureCheck;
 import io.apexkv.server.node.MetadataFiles;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -159,7 +160,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   }
 
   @Override
-  public NodeSettings settings(int node, List<Member> members) {
+  public NodeSettings settings(int node, List<Member> members) throws StartRefused {
     Address own = Address.parse(address);
     Limits limits =
         Limits.forMemory(options.memoryBytes)
@@ -178,10 +179,17 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
             .withScrubs(TimeUnit.DAYS.toNanos(1))
             .with(ReadLeaseMode.HONOURED);
     String bind = Objects.requireNonNullElse(options.bind, own.host());
-    return withTls(
-        NodeSettings.of(node, bind, own.port(), members, options.directory)
-            .withLimits(limits, timing, options.memoryBytes)
-            .withCompatibility(options.compatibility));
+    NodeSettings settings =
+        withTls(
+            NodeSettings.of(node, bind, own.port(), members, options.directory)
+                .withLimits(limits, timing, options.memoryBytes)
+                .withPlainText(options.allowsPlainText)
+                .withCompatibility(options.compatibility));
+    ExposureCheck.requireConsent(
+        settings,
+        "Set tls with a cluster key, or accept the risk with allowPlainText. In Spring, these are"
+            + " apexkv.embedded.cluster-key and apexkv.embedded.allow-plain-text.");
+    return settings;
   }
 
   private NodeSettings withTls(NodeSettings settings) {

@@ -94,6 +94,16 @@ class ApexNodeTest {
   }
 
   @Test
+  void plainTextBeyondLoopbackIsRefusedBeforeAnythingIsWritten() {
+    Path data = directory.resolve("data");
+    ApexNodeBuilder builder =
+        ApexNode.builder(data).address("192.0.2.1:7001").members("192.0.2.1:7001");
+    assertRefused("allowPlainText", builder);
+    assertFalse(Files.exists(data));
+    assertRefused("not an address of this machine", builder.allowPlainText());
+  }
+
+  @Test
   void aRejectedSecondStartKeepsTheDirectoryLocked() throws Exception {
     URL[] server = {DirectoryLock.class.getProtectionDomain().getCodeSource().getLocation()};
     try (var _ = ApexNode.start(directory);

@@ -56,7 +56,7 @@ final class HttpAuthorizer {
     }
     if (authContext.mustAuthenticate()) {
       authContext.auditDenial(AuthContext.NEEDS_LOGIN);
-      throw authorizer.challenge(AuthContext.NEEDS_LOGIN);
+      throw authorizer.challenge(authContext.loginRequest());
     }
     return authorizer;
   }

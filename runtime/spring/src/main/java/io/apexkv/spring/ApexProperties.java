@@ -26,6 +26,7 @@ record ApexProperties(
       @DefaultValue List<String> members,
       @Nullable String bind,
       @Nullable String clusterKey,
+      boolean allowPlainText,
       @Nullable DataSize memory,
       @Nullable Duration electionTimeout,
       @Nullable Duration startTimeout,

@@ -77,6 +77,9 @@ final class SharedNode implements AutoCloseable {
     Optional.ofNullable(embedded.startTimeout()).ifPresent(node::startTimeout);
     Optional.ofNullable(embedded.holdLevel()).ifPresent(node::holdLevel);
     Optional.ofNullable(embedded.partitions()).ifPresent(node::partitions);
+    if (embedded.allowPlainText()) {
+      node.allowPlainText();
+    }
     if (embedded.crossPartitionTransactions()) {
       node.crossPartitionTransactions();
     }

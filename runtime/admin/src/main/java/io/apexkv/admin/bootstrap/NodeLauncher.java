@@ -34,7 +34,7 @@ public final class NodeLauncher {
      */
     MemberConfig members(@Nullable Member joined);
 
-    NodeSettings settings(int node, List<Member> members);
+    NodeSettings settings(int node, List<Member> members) throws StartRefused;
   }
 
   /**

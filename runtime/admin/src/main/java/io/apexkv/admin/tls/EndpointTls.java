@@ -4,6 +4,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.tls.CertificateExpiry;
 import io.apexkv.server.tls.CertificatePolicy;
 import io.apexkv.server.tls.ServerTls;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -28,11 +30,18 @@ public final class EndpointTls {
 
   private final boolean requiresClientCertificate;
 
-  public EndpointTls(NodeFiles files) {
-    this(files, null, PROTOCOLS, List.of());
+  private final boolean admitsRemoteAnonymous;
+
+  /**
+   * @param admitsRemoteAnonymous whether a client beyond loopback needs no certificate or login
+   */
+  public EndpointTls(NodeFiles files, boolean admitsRemoteAnonymous) {
+    this(files, null, PROTOCOLS, List.of(), admitsRemoteAnonymous);
   }
 
   /**
+   * As in etcd, clients may be anonymous.
+   *
    * @param etcdPolicy null to verify certificates as a node does
    * @param cipherSuites empty for the default
    */
@@ -41,6 +50,16 @@ public final class EndpointTls {
       @Nullable CertificatePolicy etcdPolicy,
       List<String> protocols,
       List<String> cipherSuites) {
+    this(files, etcdPolicy, protocols, cipherSuites, /* admitsRemoteAnonymous= */ true);
+  }
+
+  private EndpointTls(
+      NodeFiles files,
+      @Nullable CertificatePolicy etcdPolicy,
+      List<String> protocols,
+      List<String> cipherSuites,
+      boolean admitsRemoteAnonymous) {
+    this.admitsRemoteAnonymous = admitsRemoteAnonymous;
     this.protocols = protocols;
     this.cipherSuites = cipherSuites;
     renewed = ServerTls.ofEndpoint(files.read(), etcdPolicy);
@@ -82,6 +101,13 @@ public final class EndpointTls {
    */
   public static void ignoreServerNames() {
     System.setProperty("jdk.tls.server.disableExtensions", "server_name");
+  }
+
+  /** Whether a client at this address has no permissions until it logs in. */
+  public boolean needsLogin(SocketAddress client) {
+    return !admitsRemoteAnonymous
+        && !requiresClientCertificate
+        && !(client instanceof InetSocketAddress tcp && tcp.getAddress().isLoopbackAddress());
   }
 
   /** The client certificate's subject. Empty without mutual TLS; null to reject the client. */

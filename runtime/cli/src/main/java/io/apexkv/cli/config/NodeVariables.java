@@ -18,6 +18,9 @@ public final class NodeVariables {
   private static final Pattern SERVICE_LINK =
       Pattern.compile("\\w*_(SERVICE_(HOST|PORT)\\w*=.*|PORT_\\d+_\\w+=.*|PORT=\\w+://.*)");
 
+  /** Commands read it too. Unlike an unknown name with the prefix, it stops no earlier release. */
+  public static final String ALLOW_PLAIN_TEXT = "APEX_ALLOW_PLAIN_TEXT";
+
   private NodeVariables() {}
 
   /** Whether a variable is meant for a node. */
@@ -59,6 +62,10 @@ public final class NodeVariables {
                 .orElse("Did you mean " + NearestName.to(variable, known.keySet()) + "?"));
       }
       values.put(name, new SourcedValue(text, variable));
+    }
+    String allowsPlainText = environment.getOrDefault(ALLOW_PLAIN_TEXT, "");
+    if (!allowsPlainText.isEmpty()) {
+      values.putIfAbsent("allow-plain-text", new SourcedValue(allowsPlainText, ALLOW_PLAIN_TEXT));
     }
     return values;
   }

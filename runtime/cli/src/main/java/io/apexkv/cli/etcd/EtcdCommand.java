@@ -93,7 +93,7 @@ public final class EtcdCommand extends ApexCommand {
 
   @Option(
       names = "--allow-plain-text",
-      description = "Allows a --bind other than loopback without TLS.")
+      description = "Allows plain text and anonymous clients beyond loopback.")
   private boolean allowsPlainText;
 
   @Option(
@@ -195,7 +195,7 @@ public final class EtcdCommand extends ApexCommand {
           "Choose another name.");
     }
     requireUrls("--advertise", advertised);
-    EndpointTls tls = tlsOptions.open();
+    EndpointTls tls = tlsOptions.open(allowsPlainText);
     if (memoryBytes < MIN_MEMORY_BYTES || memoryBytes > MAX_MEMORY_BYTES) {
       throw new UserMistake(
           "--call-memory is "

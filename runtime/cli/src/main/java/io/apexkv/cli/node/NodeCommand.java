@@ -32,6 +32,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.server.node.ExposureCheck;
 import io.apexkv.server.node.MutantInFront;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -173,8 +174,8 @@ public final class NodeCommand extends ApexCommand {
       paramLabel = "ADDRESS",
       defaultValue = "127.0.0.1",
       description =
-          "Address to listen on. Beyond loopback, give --tls-client-ca too. Default: 127.0.0.1, or"
-              + " the host of the address it joined with.")
+          "Address to listen on. Beyond loopback, it needs TLS or --allow-plain-text. Default:"
+              + " 127.0.0.1, or the host of the address it joined with.")
   private String bind;
 
   @Option(
@@ -465,15 +466,24 @@ public final class NodeCommand extends ApexCommand {
     }
 
     @Override
-    public NodeSettings settings(int id, List<Member> members) {
+    public NodeSettings settings(int id, List<Member> members) throws StartRefused {
       if (port < 1 || port > 65_535) {
         throw new UserMistake("--port is " + port + ", expected 1 to 65535.", "Choose a free one.");
       }
       NodeSettings settings =
           NodeSettings.of(id, bind, port, members, directory())
               .withCluster(cluster)
+              .withTls(tls)
+              .withPlainText(tlsOptions.allowsPlainText())
               .withOtherListeners(asEtcd == null ? List.of() : asEtcd.otherListeners);
-      return recording.applyTo(options.applyTo(settings.withKeys(keys).withTls(tls)));
+      if (asEtcd == null) { // etcd's flags have asked for the peer URL
+        ExposureCheck.requireConsent(
+            settings,
+            "Give --cluster-key, --tls-cert, --tls-key and --tls-client-ca, and no --client-tls"
+                + " prefer. Or accept the risk with --allow-plain-text; the variable"
+                + " APEX_ALLOW_PLAIN_TEXT=true does the same, and survives a rollback.");
+      }
+      return recording.applyTo(options.applyTo(settings.withKeys(keys)));
     }
   }
 

@@ -25,7 +25,7 @@ public final class EndpointTlsOptions {
       paramLabel = "FILE",
       description =
           "Requires client certificates signed by a CA in this file. The common name"
-              + " selects the user. Default: all clients are the user 'default'.")
+              + " selects the user. Default: clients beyond loopback must log in.")
   private @Nullable Path clientCaFile;
 
   /**
@@ -33,10 +33,10 @@ public final class EndpointTlsOptions {
    *
    * @throws UserMistake if a file is missing or invalid
    */
-  public @Nullable EndpointTls open() {
+  public @Nullable EndpointTls open(boolean admitsRemoteAnonymous) {
     if (certificate == null && key == null && clientCaFile == null) {
       return null;
     }
-    return new EndpointTls(NodeFiles.of(certificate, key, clientCaFile));
+    return new EndpointTls(NodeFiles.of(certificate, key, clientCaFile), admitsRemoteAnonymous);
   }
 }

@@ -51,6 +51,21 @@ public final class NodeTlsOptions {
               + " else off.")
   private @Nullable String peerMode;
 
+  @Option(
+      names = "--allow-plain-text",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description =
+          "Allows plain text and anonymous clients beyond loopback, on all ports. Default:"
+              + " APEX_ALLOW_PLAIN_TEXT, or false.")
+  private boolean allowsPlainText;
+
+  public boolean allowsPlainText() {
+    return allowsPlainText;
+  }
+
   /**
    * Reads the files.
    *
@@ -84,7 +99,7 @@ public final class NodeTlsOptions {
 
   /** The TLS settings of the node's etcd endpoint; null without a certificate. */
   public @Nullable EndpointTls openForEndpoint() {
-    return certificate == null ? null : new EndpointTls(files());
+    return certificate == null ? null : new EndpointTls(files(), allowsPlainText);
   }
 
   private NodeFiles files() {

@@ -130,7 +130,7 @@ class NodeCommandTest {
     refusal(
         NodeCommand.NO_PORT,
         "--bind is 192.0.2.1, which is not an address of this machine",
-        with(usual, "--bind", "192.0.2.1"));
+        with(usual, "--bind", "192.0.2.1", "--allow-plain-text"));
     String missing = directory.resolve("missing").toString();
     String[] anyPort = {"node", "--id", "1", "--port", "" + Ports.oneFree(), "--data-dir", data};
     mistake(

@@ -121,6 +121,36 @@ class ClosedPortTest {
   }
 
   @Test
+  void anOpenPortAdmitsOnlyMembersFromBeyondLoopback() {
+    AuthState node = new AuthState(Audit.NONE);
+    node.setRemoteAnonymous(AuthState.RemoteAnonymous.MEMBERS);
+    node.update(UserTable.OPEN, true, KeyspaceTable.NONE);
+    AuthContext anonymous = caller(node, "192.0.2.1");
+    assertTrue(anonymous.mustAuthenticate());
+    assertTrue(anonymous.loginRequest().contains("--allow-plain-text"));
+    assertEquals(Permissions.ALL, caller(node, "127.0.0.1").permissions());
+    AuthContext member = caller(node, "192.0.2.1");
+    assertTrue(member.mustAuthenticate());
+    member.becomeMember();
+    assertEquals(Permissions.ALL, member.permissions());
+
+    UserTable closed = ClosedPort.follow(withAuth(UserTable.OPEN, 7), 7);
+    node.update(closed, true, KeyspaceTable.NONE);
+    assertEquals(closed.permissionsOf(Principal.UNKNOWN), anonymous.permissions());
+  }
+
+  @Test
+  void aPortThatVerifiesServersAdmitsNoMemberFromBeyondLoopback() {
+    AuthState node = new AuthState(Audit.NONE);
+    node.setRemoteAnonymous(AuthState.RemoteAnonymous.NONE);
+    node.update(UserTable.OPEN, true, KeyspaceTable.NONE);
+    AuthContext member = caller(node, "192.0.2.1");
+    member.becomeMember();
+    assertTrue(member.mustAuthenticate());
+    assertEquals(Permissions.ALL, caller(node, "127.0.0.1").permissions());
+  }
+
+  @Test
   void aMemberIsTrustedOnlyDuringARecovery() {
     AuthState node = new AuthState(Audit.NONE);
     node.update(UserTable.OPEN.withDefaultOff(), true, KeyspaceTable.NONE);

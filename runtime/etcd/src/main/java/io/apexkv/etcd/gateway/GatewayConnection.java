@@ -151,7 +151,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
             .map(request.headers()::get)
             .filter(Objects::nonNull)
             .findFirst()
-            .orElse(""));
+            .orElse(""),
+        caller.needsLogin());
   }
 
   private static void disconnect(Channel channel) {

@@ -149,7 +149,10 @@ public final class ClientPort {
         tls == null
             ? ""
             : tls.subjectOf(connection.pipeline().get(SslHandler.class).engine().getSession());
-    return subject == null ? null : new EtcdCaller(subject, urlOf(connection), false, "");
+    boolean needsLogin = tls != null && tls.needsLogin(connection.remoteAddress());
+    return subject == null
+        ? null
+        : new EtcdCaller(subject, urlOf(connection), false, "", needsLogin);
   }
 
   private String urlOf(Channel channel) {

@@ -110,7 +110,8 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
                   caller.subject(),
                   caller.url(),
                   headers.contains("hasleader", "true"),
-                  token.toString()));
+                  token.toString(),
+                  caller.needsLogin()));
       stream.pipeline().addLast(call);
       long nanos = GrpcWire.timeoutNanos(headers);
       if (nanos >= 0) {

@@ -37,6 +37,10 @@ final class CallerAuthorizer {
   private static final Pattern COMMON_NAME =
       Pattern.compile("(?:(?:[^\\\\,+]|\\\\.)*+[,+])*?CN=((?:[^\\\\,+]|\\\\.)*+)");
 
+  private static final Status UNINVITED =
+      Status.PERMISSION_DENIED.withDescription(
+          "apexkv: anonymous clients beyond loopback need an endpoint with --allow-plain-text");
+
   private final RevisionAuthorizer checker = new RevisionAuthorizer();
   private final int keyspace;
   private final UserRow user;
@@ -71,10 +75,14 @@ final class CallerAuthorizer {
         known != null ? known : Objects.requireNonNull(users.table().user(Principal.DEFAULT_USER));
     mustLogIn = known == null && users.isEnabled();
     hasInvalidToken = mustLogIn && !caller.token().isEmpty();
-    Permissions granted = users.table().permissionsOf(user);
+    boolean isUninvited = known == null && caller.needsLogin();
+    Permissions granted = isUninvited ? Permissions.NONE : users.table().permissionsOf(user);
     permissions = mustLogIn ? Permissions.NONE : granted;
     boolean hasName = settings.logsInByCommonName() && !caller.subject().isEmpty();
-    denial = mustLogIn ? loginError(caller, hasName) : EtcdErrors.PERMISSION_DENIED;
+    denial =
+        mustLogIn
+            ? loginError(caller, hasName)
+            : isUninvited ? UNINVITED : EtcdErrors.PERMISSION_DENIED;
     isRoot = permissions.has(Permission.ADMIN) || (known != null && users.isRoot(known));
     if (mustLogIn) {
       etcdPermissions = new EtcdPermissions(List.of());

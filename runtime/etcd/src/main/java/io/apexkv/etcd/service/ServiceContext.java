@@ -181,7 +181,7 @@ final class ServiceContext {
       authorizers.clear();
     }
     return authorizers.computeIfAbsent(
-        List.of(caller.subject(), caller.token()),
+        List.of(caller.subject(), caller.token(), caller.needsLogin()),
         _ -> new CallerAuthorizer(users(), caller, auth));
   }
 

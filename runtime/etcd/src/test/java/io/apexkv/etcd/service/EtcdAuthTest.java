@@ -180,6 +180,18 @@ class EtcdAuthTest {
   }
 
   @Test
+  void aCallerThatNeedsALoginLacksThePermissionsOfTheDefaultUser() {
+    EtcdUsers open = users.with(users.disable());
+    EtcdCaller local = new EtcdCaller("", "", false, "");
+    assertTrue(new CallerAuthorizer(open, local, AuthSettings.STRICT).mayWriteAllKeys());
+    EtcdCaller remote = new EtcdCaller("", "", false, "", true);
+    CallerAuthorizer refused = new CallerAuthorizer(open, remote, AuthSettings.STRICT);
+    assertFalse(refused.mayWriteAllKeys());
+    assertThrows(StatusRuntimeException.class, refused::requireMonitor);
+    assertThrows(StatusRuntimeException.class, refused::requireRoot);
+  }
+
+  @Test
   void aLostPasswordMatchesNothingUntilItIsReset() {
     assertTrue(Secrets.isPassword(users.user("root").secrets().getFirst(), "pw"));
     assertFalse(Secrets.isPassword(users.user("root").secrets().getFirst(), "other"));

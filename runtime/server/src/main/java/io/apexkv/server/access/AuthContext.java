@@ -56,6 +56,11 @@ public final class AuthContext {
   private final AuthState logins;
   private final ConnectionInfo connection;
 
+  /**
+   * Whether the caller is beyond loopback, has no certificate, and the node does not allow that.
+   */
+  private final boolean isUninvited;
+
   /** The identity without a login. A certificate is resolved once, when the users are known. */
   private Login transportLogin;
 
@@ -74,8 +79,14 @@ public final class AuthContext {
     this.logins = logins;
     this.connection = connection;
     boolean isServer = connection.caller().name().equals(RemoteCaller.CLUSTER_KEY);
-    int user =
-        isServer ? Principal.SERVER : connection.needsLogin() ? NOBODY : Principal.DEFAULT_USER;
+    isUninvited =
+        logins.remoteAnonymous() != AuthState.RemoteAnonymous.ALL
+            && connection.caller().name().isEmpty()
+            && !connection.caller().address().isLoopbackAddress();
+    boolean needsLogin =
+        connection.needsLogin()
+            || (isUninvited && logins.remoteAnonymous() == AuthState.RemoteAnonymous.NONE);
+    int user = isServer ? Principal.SERVER : needsLogin ? NOBODY : Principal.DEFAULT_USER;
     transportLogin = new Login(user, 0, connection.caller());
     login = transportLogin;
   }
@@ -97,9 +108,26 @@ public final class AuthContext {
       }
       UserTable table = login.user() == Principal.SERVER ? UserTable.OPEN : known.table();
       permissions = table == null ? null : table.permissionsOf(principal(false));
+      if (isUninvited && table != null && wouldUseOpenPort(table)) {
+        permissions = Permissions.NONE;
+      }
       seen = known;
     }
     return permissions;
+  }
+
+  /** A closed port lets anonymous clients only monitor, as etcd does. */
+  private boolean wouldUseOpenPort(UserTable table) {
+    return isAnonymous() && !principal(false).isMember() && ClosedPort.of(table) == null;
+  }
+
+  /** The error message for a client that {@link #mustAuthenticate}. */
+  public String loginRequest() {
+    return isUninvited && !connection.needsLogin() && !logins.known().isDefaultOff()
+        ? NEEDS_LOGIN
+            + "; anonymous clients beyond loopback need a node with --allow-plain-text, or"
+            + " APEX_ALLOW_PLAIN_TEXT=true"
+        : NEEDS_LOGIN;
   }
 
   private void resolveCertificate(UserSnapshot known) {

@@ -20,12 +20,21 @@ public final class AuthState {
     REFUSED
   }
 
+  /** Which callers beyond loopback are the default user without a certificate or a login. */
+  public enum RemoteAnonymous {
+    ALL,
+    /** Those that announce themselves as servers, at a port that can't verify that. */
+    MEMBERS,
+    NONE
+  }
+
   final PasswordVerifier passwords = new PasswordVerifier();
   final Audit audit;
   private final Map<LoginResult, LongAdder> counts = new EnumMap<>(LoginResult.class);
   private volatile UserSnapshot known;
   private volatile boolean awaitsUsers;
   private volatile boolean trustsMembers;
+  private volatile RemoteAnonymous remoteAnonymous = RemoteAnonymous.ALL;
   private volatile String etcdKeyspace = "";
   private volatile PeerPortRisk peerPortRisk = PeerPortRisk.NONE;
 
@@ -74,6 +83,15 @@ public final class AuthState {
 
   public void setTrustsMembers(boolean trusts) {
     trustsMembers = trusts;
+  }
+
+  RemoteAnonymous remoteAnonymous() {
+    return remoteAnonymous;
+  }
+
+  /** Call it before the first connection. */
+  public void setRemoteAnonymous(RemoteAnonymous admitted) {
+    remoteAnonymous = admitted;
   }
 
   public UserSnapshot known() {

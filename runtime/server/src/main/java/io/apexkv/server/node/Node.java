@@ -250,6 +250,7 @@ public final class Node {
     }
     host.follow(core::map);
     AuthState logins = new AuthState(settings.audit());
+    logins.setRemoteAnonymous(ExposureCheck.remoteAnonymous(settings));
     transport.useLogins(logins, new UserTablePublisher(settings, core, logins));
     protocols.onRedisSplit(meters::countRedisSplit);
     protocols.serveRedis(

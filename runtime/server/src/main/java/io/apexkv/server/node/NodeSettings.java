@@ -38,6 +38,7 @@ import java.util.function.Consumer;
  * @param spilling when keys leave its memory
  * @param audit hears who calls it
  * @param otherListeners further addresses that serve the same as the port
+ * @param allowsPlainText whether anonymous callers and plain text may come from beyond loopback
  */
 public record NodeSettings(
     int node,
@@ -60,7 +61,8 @@ public record NodeSettings(
     ServerTls tls,
     MemtableFlushPolicy spilling,
     Audit audit,
-    List<InetSocketAddress> otherListeners) {
+    List<InetSocketAddress> otherListeners,
+    boolean allowsPlainText) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -98,7 +100,8 @@ public record NodeSettings(
         ServerTls.NONE,
         MemtableFlushPolicy.ALWAYS,
         Audit.NONE,
-        List.of());
+        List.of(),
+        /* allowsPlainText= */ false);
   }
 
   /** Whether it listens only on loopback, and lists no member elsewhere. It resolves no name. */
@@ -181,6 +184,11 @@ public record NodeSettings(
     return but(copy -> copy.otherListeners = addresses);
   }
 
+  /** Returns a copy of these settings that admits anonymous callers from anywhere, or does not. */
+  public NodeSettings withPlainText(boolean isAllowed) {
+    return but(copy -> copy.allowsPlainText = isAllowed);
+  }
+
   private NodeSettings but(Consumer<Copy> change) {
     Copy copy = new Copy();
     change.accept(copy);
@@ -205,7 +213,8 @@ public record NodeSettings(
         copy.tls,
         copy.spilling,
         copy.audit,
-        copy.otherListeners);
+        copy.otherListeners,
+        copy.allowsPlainText);
   }
 
   /** The components that a {@code with} method can change. */
@@ -224,6 +233,7 @@ public record NodeSettings(
     MemtableFlushPolicy spilling = spilling();
     Audit audit = audit();
     List<InetSocketAddress> otherListeners = otherListeners();
+    boolean allowsPlainText = allowsPlainText();
   }
 
   /** Where the node's own process reaches it. The advertised address may not work from there. */

@@ -47,7 +47,7 @@ final class LoginCodec implements Codec {
     }
     if (command != ClientCommand.PING && to.badge().mustAuthenticate()) {
       to.badge().auditDenial(AuthContext.NEEDS_LOGIN);
-      to.refuse(ErrorWord.REFUSED, AuthContext.NEEDS_LOGIN);
+      to.refuse(ErrorWord.REFUSED, to.badge().loginRequest());
       return false;
     }
     return inner.next(in, to);

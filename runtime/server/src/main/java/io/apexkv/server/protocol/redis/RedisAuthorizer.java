@@ -42,7 +42,7 @@ final class RedisAuthorizer {
       return;
     }
     if (authContext.mustAuthenticate()) {
-      throw needsLogin();
+      throw needsLogin(authContext);
     }
     if (permissions == null) {
       throw RedisError.failed("RECOVERING: " + LoginFailure.TOO_EARLY.message());
@@ -60,8 +60,8 @@ final class RedisAuthorizer {
     }
   }
 
-  static RedisError needsLogin() {
-    return new RedisError("NOAUTH Authentication required: " + AuthContext.NEEDS_LOGIN);
+  static RedisError needsLogin(AuthContext client) {
+    return new RedisError("NOAUTH Authentication required: " + client.loginRequest());
   }
 
   private static @Nullable String denial(

@@ -41,7 +41,7 @@ final class RedisLogin implements Errand {
           conversation, words, hello.user(), hello.user() + 1, () -> hello.answer(conversation));
     }
     if (conversation.sink().badge().mustAuthenticate()) {
-      throw RedisAuthorizer.needsLogin();
+      throw RedisAuthorizer.needsLogin(conversation.sink().badge());
     }
     hello.answer(conversation);
     return null;
