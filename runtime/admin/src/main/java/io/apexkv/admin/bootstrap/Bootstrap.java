@@ -53,10 +53,7 @@ public final class Bootstrap {
   Bootstrap(NodeSettings settings, NodeLauncher.FirstStart first, boolean isPositional) {
     this.isPositional = isPositional;
     this.settings = settings;
-    // A closed peer port takes only the members that 'etcdctl member add' has announced. A
-    // founder with a snapshot never joins, and the other founders may refuse anonymous clients.
-    NodeDialer own = NodeDialer.of(settings.tls());
-    dialer = first.admission() != null || !first.snapshot().isEmpty() ? own : own.as("", "");
+    dialer = NodeDialer.of(settings.tls());
     groups = first.groups();
     zone = first.zone();
     snapshot = first.snapshot();
@@ -176,24 +173,32 @@ public final class Bootstrap {
     if (servers.isEmpty()) {
       JoinFiles.refuseIfInterrupted(settings.dataDirectory());
     }
-    if (admission == null
-        && new AdminClient(dialer, servers.getFirst(), PeerState.PATIENCE).peerPortRisk()
-            == PeerPortRisk.FORGED_PEER) {
-      throw new StartRefused(
-          "the cluster at " + servers.getFirst() + " has authentication, so it adds its members.",
-          "Run 'etcdctl member add', and start as-etcd with --initial-cluster-state existing.");
-    }
-    MapClient cluster = new MapClient(dialer, servers, MAP_TIMEOUT);
+    NodeDialer joiner = admission == null ? unannouncedDialer(servers.getFirst()) : dialer;
+    MapClient cluster = new MapClient(joiner, servers, MAP_TIMEOUT);
     ClusterMap map = cluster.await("read the map", _ -> true);
     Superblock made =
         Joining.run(
-            dialer,
+            joiner,
             settings.dataDirectory(),
             servers,
             address,
             labels(map),
             (joined, id) -> raiseCopies(cluster, joined, id));
     LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
+  }
+
+  /**
+   * A closed peer port takes only the members that 'etcdctl member add' has announced. So a node
+   * stays anonymous unless it knows that the port is open.
+   */
+  private NodeDialer unannouncedDialer(String server) throws StartRefused {
+    String info = new AdminClient(dialer, server, PeerState.PATIENCE).info();
+    if (AdminClient.peerPortRiskIn(info) == PeerPortRisk.FORGED_PEER) {
+      throw new StartRefused(
+          "the cluster at " + server + " has authentication, so it adds its members.",
+          "Run 'etcdctl member add', and start as-etcd with --initial-cluster-state existing.");
+    }
+    return info.contains("apexkv_") ? dialer : dialer.as("", "");
   }
 
   /** Counts only the earlier servers, so that a resumed join decides like its first attempt. */
