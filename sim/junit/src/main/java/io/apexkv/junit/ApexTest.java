@@ -25,7 +25,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * byte, as long as the test uses one thread and {@linkplain SimulatedCluster#spawn tasks}. If it
  * fails, the seed is in the failure's message.
  *
- * <p>After the method, the cluster itself is judged: what the clients saw has to be linearizable.
+ * <p>After the method, the cluster itself is {@linkplain SimulatedCluster#verify checked}. If the
+ * test has used something that this check does not cover, a line on the standard error stream and
+ * the report entry {@code apexkv.unchecked} name it.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -2,6 +2,7 @@ package io.apexkv.junit;
 
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.page.Origin;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -9,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -51,15 +54,20 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     if (context.getExecutionMode() == ExecutionMode.SAME_THREAD) {
       runs = Stream.concat(runs, shrinker.replays());
     }
-    return runs.map(run -> new OneSeed(run, test, shrinker));
+    Set<String> reported = ConcurrentHashMap.newKeySet();
+    return runs.map(run -> new OneSeed(run, test, shrinker, reported));
   }
 
   private static ApexTest annotation(Method method) {
     return AnnotationSupport.findAnnotation(method, ApexTest.class).orElseThrow();
   }
 
-  /** One run of the method. */
-  private record OneSeed(TestRun run, ApexTest test, FaultShrinker shrinker)
+  /**
+   * One run of the method.
+   *
+   * @param reported what the method's runs have already reported as unchecked
+   */
+  private record OneSeed(TestRun run, ApexTest test, FaultShrinker shrinker, Set<String> reported)
       implements TestTemplateInvocationContext {
 
     @Override
@@ -69,7 +77,7 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
 
     @Override
     public List<Extension> getAdditionalExtensions() {
-      return List.of(new OneCluster(run, test, shrinker));
+      return List.of(new OneCluster(run, test, shrinker, reported));
     }
   }
 
@@ -86,11 +94,13 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     private final SimulatedCluster cluster;
     private final TestRun run;
     private final FaultShrinker shrinker;
+    private final Set<String> reported;
 
     /** Identifies the run's first failure; null while it has none. */
     private @Nullable String signature;
 
-    OneCluster(TestRun run, ApexTest test, FaultShrinker shrinker) {
+    OneCluster(TestRun run, ApexTest test, FaultShrinker shrinker, Set<String> reported) {
+      this.reported = reported;
       this.run = run;
       this.shrinker = shrinker;
       this.seed = run.seed();
@@ -117,10 +127,21 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     public void afterTestExecution(ExtensionContext context) throws IOException {
       if (context.getExecutionException().isEmpty() && signature == null) {
         try {
-          cluster.verify();
+          cluster.verify(new StrictlySerializable(), /* isGuided= */ true);
+          reportUnchecked(context);
         } catch (RuntimeException | AssertionError violation) {
           failed(violation, context);
         }
+      }
+    }
+
+    /** Also prints it, because Maven and Gradle do not show report entries. */
+    private void reportUnchecked(ExtensionContext context) {
+      String unchecked = String.join(", ", cluster.unchecked());
+      if (!unchecked.isEmpty() && reported.add(unchecked)) {
+        context.publishReportEntry("apexkv.unchecked", unchecked);
+        String method = context.getRequiredTestMethod().getName();
+        System.err.println("In " + method + ", ApexKV has not checked: " + unchecked);
       }
     }
 

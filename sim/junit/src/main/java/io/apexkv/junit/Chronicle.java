@@ -9,6 +9,7 @@ import io.apexkv.checker.transactions.Submission;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.QuorumAccess;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.wire.ClauseKind;
@@ -46,6 +47,11 @@ final class Chronicle {
 
   private final AppliedSteps applied;
 
+  final QuorumChronicle quorum = new QuorumChronicle();
+
+  /** What clients have used, and {@link #verify} does not check. */
+  final SortedSet<String> unchecked = new TreeSet<>();
+
   Chronicle(World world, Journal.Listener listener, Consumer<AppliedChange> onChange) {
     applied = new AppliedSteps(world, onChange);
     transactions = new TransactionJournal(world);
@@ -67,6 +73,7 @@ final class Chronicle {
 
   /** See {@link SimulatedCluster#verify}. It searches only where the servers' own order fails. */
   void verify(StrictlySerializable serializable, boolean isGuided) {
+    quorum.verify();
     SortedSet<String> open =
         GuidedOrder.unexplainedKeys(transactions(), isGuided ? applied.steps() : List.of());
     if (open.isEmpty()) {
@@ -96,6 +103,17 @@ final class Chronicle {
 
   /** Writes down a request; the returned completion writes down the outcome that the core tells. */
   Completion noted(int client, ClientRequest request, Completion completion) {
+    QuorumAccess access = request.quorumAccess();
+    if (access != null) {
+      return quorum.noted(access, completion);
+    }
+    if (request.isForHistory()) {
+      unchecked.add("history keyspaces");
+    } else if (request.isScan()) {
+      unchecked.add("scans");
+    } else if (request.readFrom() == ReadFrom.STALE) {
+      unchecked.add("stale reads");
+    }
     Transaction meaning = request.readFrom() == ReadFrom.STALE ? null : request.meaning();
     if (meaning == null) {
       return completion; // it has no place in a linearizable history

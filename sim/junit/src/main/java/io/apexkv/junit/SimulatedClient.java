@@ -85,7 +85,7 @@ final class SimulatedClient extends AbstractApexClient {
 
   @Override
   public Watch watch(WatchRequest request) {
-    cluster.scheduler().run(() -> cluster.trouble().beforeWatch(process));
+    cluster.beforeWatch(process);
     Watch watch = super.watch(request);
     cluster.scheduler().run(() -> cluster.events().add(process.name(), "opens a watch"));
     return watch;
@@ -93,7 +93,7 @@ final class SimulatedClient extends AbstractApexClient {
 
   @Override
   public CompletableFuture<Watch> watchAsync(WatchRequest request) {
-    cluster.scheduler().run(() -> cluster.trouble().beforeWatch(process));
+    cluster.beforeWatch(process);
     return super.watchAsync(request);
   }
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -179,6 +180,7 @@ public final class SimulatedCluster implements AutoCloseable {
       throw new IllegalArgumentException(settings.problem());
     }
     changeMap(new MapChange.CreateKeyspace(settings));
+    scheduler.run(() -> chronicle.quorum.created(settings));
     awaitMap(
         map ->
             Optional.ofNullable(map.keyspaces().named(name))
@@ -410,14 +412,26 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Judges what the clients saw: it has to be linearizable, and transactions strictly serializable.
-   * It does not judge scans, watches and stale reads.
+   * Checks what the clients saw. The default keyspace must be linearizable, with strictly
+   * serializable transactions, and quorum keyspaces must keep their guarantees. A line on the
+   * standard error stream names anything that was used and is {@link #unchecked}.
    *
-   * @throws io.apexkv.sim.world.Violation if it is not, which would be a bug of ApexKV
+   * @throws io.apexkv.sim.world.Violation if a check fails, which would be a bug of ApexKV
    * @throws AssertionError if the checker can't decide, or if the simulation has failed before
    */
   public void verify() {
     verify(new StrictlySerializable(), true);
+    if (!unchecked().isEmpty()) {
+      System.err.println("ApexKV has not checked: " + String.join(", ", unchecked()));
+    }
+  }
+
+  /**
+   * What the clients have used so far, and {@link #verify} does not check: any of {@code history
+   * keyspaces}, {@code scans}, {@code stale reads} and {@code watches}, in this order.
+   */
+  public Set<String> unchecked() {
+    return scheduler.call(() -> new TreeSet<>(chronicle.unchecked));
   }
 
   /**
@@ -470,6 +484,14 @@ public final class SimulatedCluster implements AutoCloseable {
     trouble.afterRequest(client, operation);
   }
 
+  void beforeWatch(ClientProcess client) {
+    scheduler.run(
+        () -> {
+          chronicle.unchecked.add("watches");
+          trouble.beforeWatch(client);
+        });
+  }
+
   void granted(ClientProcess client, Lock lock) {
     scheduler.run(
         () -> {
@@ -494,6 +516,10 @@ public final class SimulatedCluster implements AutoCloseable {
 
   Scheduler scheduler() {
     return scheduler;
+  }
+
+  Chronicle chronicle() {
+    return chronicle;
   }
 
   Trouble trouble() {

@@ -350,7 +350,8 @@ public final class ClientRequest {
     return new ClientRequest(code, node, copyOfHistory().frame, 0, ReadFrom.STALE);
   }
 
-  private boolean isForHistory() {
+  /** Whether it is for a keyspace with history. */
+  public boolean isForHistory() {
     return code == ClientCommand.HISTORY_READ || code == ClientCommand.HISTORY_WRITE;
   }
 
@@ -489,6 +490,18 @@ public final class ClientRequest {
    */
   public @Nullable Transaction meaning() {
     return keyLength > 0 ? Meanings.of(code, frame.slice(PARTS, bytes() - PARTS)) : null;
+  }
+
+  /** Like {@link #meaning}, for a key of a quorum keyspace; null for any other request. */
+  public @Nullable QuorumAccess quorumAccess() {
+    return isInKeyspace() && !isKeyspaceScan
+        ? QuorumAccess.of(frame.slice(HEADER, bytes() - HEADER))
+        : null;
+  }
+
+  /** Whether it reads a page of a scan, in the default keyspace or in a quorum keyspace. */
+  public boolean isScan() {
+    return answeredAs() == ClientCommand.SCAN;
   }
 
   /** See {@link Transaction#asRenewal}. No limit of pending requests applies to it. */

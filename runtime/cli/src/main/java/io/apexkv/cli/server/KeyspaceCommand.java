@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
       MapCommand.REFUSED_TEXT
     },
     footer = {
-      "  ./apex keyspace create carts --kind quorum --sloppy",
+      "  ./apex keyspace create carts --kind quorum",
       "  ./apex keyspace create config --kind history",
       "  ./apex keyspace list"
     })
