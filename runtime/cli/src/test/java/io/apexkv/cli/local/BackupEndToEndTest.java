@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.client.ApexClient;
+import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.disk.FileNames;
@@ -61,6 +62,8 @@ class BackupEndToEndTest extends LocalClusterFixture {
 
     on("new", "restore", file, "--ports", Ports.someFree(3).toString()).ended(0);
     assertNotEquals(cluster("old").id(), cluster("new").id());
+    ClusterId id = ClusterId.parse(cluster("new").id());
+    assertEquals(id.restoredFrom(ClusterId.parse(cluster("old").id())), id, "clients follow");
     on("new", "up").ended(0);
     try (ApexClient client = connect("new")) {
       assertTrue(client.compareAndSet("k0", version, 0 + VALUE));
