@@ -206,6 +206,9 @@ scenario | replay | check | bench) ;; # long and hot: the full compiler
 esac
 # shellcheck disable=SC2086,SC2116
 if [ "$command" = bench ]; then set -- "-Dapex.memberOptions=$(echo $common_options $member_options)" "$@"; fi
+case $command in backup | restore | inspect) set -- "-Djava.io.tmpdir=${TMPDIR:-/tmp}" "$@" ;; esac # for pipes
+# Java prints its own warnings on standard output, where they would corrupt the data.
+case $command in backup | export | cli) set -- -Xlog:disable "$@" ;; esac
 case $command in bench | import | export) set -- "$grpc_options" "$@" ;; esac
 if [ -z "$classes_first" ]; then
   if [ -n "$cache" ] && [ -e "$cache" ]; then

@@ -3,6 +3,7 @@ package io.apexkv.bench;
 import io.apexkv.bench.etcd.ParallelCalls;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.rivals.Rival;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
@@ -85,6 +86,11 @@ public final class ComparedSystems {
       if (reason == null) {
         chosen.add(kind);
         screen.err().println(kind.name() + ": " + kind.setting());
+      } else if (!systems.isEmpty()) {
+        throw new UserMistake(
+            ExitCodes.FAILED,
+            "--systems has '" + kind.name() + "', but " + reason + ".",
+            "Leave it out, or see \"Other systems\" in bench/README.md.");
       } else {
         absent.put(kind.name(), reason);
         screen.err().println(kind.name() + " is skipped: " + reason);
@@ -200,6 +206,11 @@ public final class ComparedSystems {
     absent.put(system, reason);
     progress.say(system + " drops out: " + reason);
     closeAll(gone); // frees its resources for the other systems
+  }
+
+  /** Whether a system that was to be measured has failed. */
+  public boolean hasDropout() {
+    return chosen.stream().map(Rival.Kind::name).anyMatch(absent::containsKey);
   }
 
   /** By system name: why some or all of its results are missing. */

@@ -213,6 +213,14 @@ public final class MapService {
       }
     } else if (version == 0 && !isUnreadable && !config.joined()) {
       beginWith(RestoredKeyspaces.in(engine));
+      beginWith(RestoredPolicy.in(engine));
+    }
+  }
+
+  private void beginWith(@Nullable RestoredPolicy restored) {
+    if (restored != null && restoreProblem.isEmpty()) {
+      map = restored.applyTo(map);
+      version = restored.version();
     }
   }
 

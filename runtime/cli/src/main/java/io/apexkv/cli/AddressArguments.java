@@ -104,10 +104,15 @@ final class AddressArguments {
       return true;
     }
     if (takesServers(command) && word.matches("(localhost|[\\w-]+\\.[\\w.-]+|\\[.*]):\\d+")) {
-      Paragraph.warn(
-          command.commandLine().getErr(),
-          "'%s' is taken as the operand %s. To connect to that address, write --servers %s."
-              .formatted(word, command.positionalParameters().getFirst().paramLabel(), word));
+      String label = command.positionalParameters().getFirst().paramLabel();
+      String problem = "'%s' is taken as the operand %s.".formatted(word, label);
+      String remedy = "To connect to that address, write --servers " + word + ".";
+      if (label.equals("FILE")) { // the file would get the data of the local cluster
+        throw new UserMistake(
+            "'" + word + "' looks like an address, but stands in place of FILE.",
+            remedy + " For a file of that name, write ./" + word);
+      }
+      Paragraph.warn(command.commandLine().getErr(), problem + " " + remedy);
     }
     return false;
   }

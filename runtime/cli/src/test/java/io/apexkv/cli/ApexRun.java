@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,6 +22,12 @@ public record ApexRun(int exitCode, String out, String err) {
   /** Runs {@code apex} with these arguments, without colour. */
   public static ApexRun of(List<String> arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ApexRun run = into(out, arguments);
+    return new ApexRun(run.exitCode, text(out), run.err);
+  }
+
+  /** The same with standard output in a stream, and not in the result. */
+  public static ApexRun into(OutputStream out, List<String> arguments) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int exitCode =
         Main.run(
@@ -28,7 +35,7 @@ public record ApexRun(int exitCode, String out, String err) {
             new PrintStream(out, true, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8),
             false);
-    return new ApexRun(exitCode, text(out), text(err));
+    return new ApexRun(exitCode, "", text(err));
   }
 
   /** The same. */

@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "0:Every request was answered correctly.",
-      "1:A request failed, on a system that did not drop out.",
+      "1:A request failed, a system dropped out, or one of --systems is missing.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
@@ -131,8 +131,10 @@ final class CompareCommand extends ApexCommand {
     try (ProgressLine progress = new ProgressLine(screen)) {
       results = measure(progress, directory, loads, memory);
     }
-    return report.printComparison(
-        screen, machine, "APEXKV", results, others.absent(), others.guarantees(nodes));
+    int code =
+        report.printComparison(
+            screen, machine, "APEXKV", results, others.absent(), others.guarantees(nodes));
+    return others.hasDropout() ? ExitCodes.FAILED : code;
   }
 
   private List<BenchResult> measure(

@@ -135,6 +135,8 @@ final class GrowthBenchCommand extends FigureCommand {
             (cluster, _, size) -> connectEtcd(cluster, size, size / 5));
       } else if (Rival.etcd().missing() == null) {
         compareWithEtcd();
+      } else if (!modes.isEmpty()) {
+        throw new UserMistake(ExitCodes.FAILED, "this machine has no etcd.", "Put it on the PATH.");
       } else {
         spec.commandLine().getErr().println("This machine has no etcd, so that mode is skipped.");
       }

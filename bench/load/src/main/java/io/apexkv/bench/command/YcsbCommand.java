@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "0:Every operation succeeded.",
-      "1:The build failed, or an operation on a system that did not drop out.",
+      "1:The build or an operation failed, a system dropped out, or one of --systems is missing.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
@@ -140,7 +140,9 @@ final class YcsbCommand extends ApexCommand {
     try (ProgressLine progress = new ProgressLine(screen)) {
       results = measure(progress, module, dataDir, loads);
     }
-    return report.printComparison(screen, machine, "APEXKV", results, others.absent(), Map.of());
+    int code =
+        report.printComparison(screen, machine, "APEXKV", results, others.absent(), Map.of());
+    return others.hasDropout() ? ExitCodes.FAILED : code;
   }
 
   private Map<String, Load> loads() {

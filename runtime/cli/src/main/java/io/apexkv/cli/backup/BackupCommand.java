@@ -1,11 +1,11 @@
 package io.apexkv.cli.backup;
 
 import io.apexkv.cli.status.ClusterCommand;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.OutputFileCheck;
+import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.console.text.Amounts;
@@ -15,15 +15,18 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,22 +35,23 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Backs up a running cluster to one file, with its keyspaces and users.",
+      "Backs up a running cluster to one file, with its keyspaces, users and policy.",
       "The backup contains every write acknowledged before the command began. It shows all"
           + " partitions at one point in time, for which writes pause briefly. 'apex restore'"
           + " creates a new cluster from the file."
     },
     sortOptions = false,
     exitCodeList = {
-      "0:The file is complete and on disk.",
+      "0:The file is complete and on disk, or written to standard output.",
       "1:The backup failed.",
-      "2:The file is on disk, but may lack data of a quorum keyspace, or contain keys of a"
+      "2:The file is written, but may lack data of a quorum keyspace, or contain keys of a"
           + " recreated one.",
       "3:No node is reachable.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
       "  ./apex backup monday.backup",
+      "  ./apex backup - | gzip > monday.backup.gz",
       "  ./apex backup --servers 10.0.0.1:7001,10.0.0.2:7001 --json monday.backup"
     })
 public final class BackupCommand extends ClusterCommand {
@@ -55,13 +59,15 @@ public final class BackupCommand extends ClusterCommand {
   private static final int MOST_SECONDS = 86_400;
   private static final int INCOMPLETE = 2;
 
-  private record Saved(
-      BackupRun.Consistency groups, KeyspaceBackup keyspaces, List<String> unsavedSettings) {}
+  private record Saved(BackupRun.Consistency groups, KeyspaceBackup keyspaces, ClusterMap map) {}
 
   @Parameters(
       index = "0",
       paramLabel = "FILE",
-      description = "The file to create. It must not exist.")
+      converter = PathOrDashConverter.class,
+      description =
+          "The file to create. It must not exist. - is standard output: the backup is assembled in"
+              + " the temporary directory, and the report goes to standard error.")
   private Path file;
 
   @Option(
@@ -92,14 +98,32 @@ public final class BackupCommand extends ClusterCommand {
     long beganNanos = System.nanoTime();
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
     OptionRange.require("--max-pause", maxPauseMillis, 0, WritePause.MAX_MILLIS);
-    OutputFileCheck.require(file, "a backup", "Give a new name.");
+    Screen standard = Screen.of(spec);
+    boolean streams = file.equals(PathOrDashConverter.DASH);
+    if (!streams) {
+      OutputFileCheck.require(file, "a backup", "Give a new name, or - for standard output.");
+    } else if (standard.terminal()) {
+      throw new UserMistake(
+          "a backup is binary, but standard output is a terminal.", "Redirect it, or give a file.");
+    }
+    Screen screen = streams ? standard.onErrors() : standard;
+    // A group may have to be copied again, so a stream begins when the backup is complete.
+    Path target =
+        streams
+            ? Path.of(System.getProperty("java.io.tmpdir"), "apex-" + UUID.randomUUID() + ".backup")
+            : file;
     Reachable nodes = servers.reach(dir);
-    Screen screen = Screen.of(spec);
-    Saved saved = save(nodes, screen);
+    Saved saved = save(nodes, target, screen);
     KeyspaceBackup keyspaces = saved.keyspaces;
     long pauseMillis = saved.groups.pauseMillis();
-    List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(nodes) : List.of();
-    try (BackupFile backup = BackupFile.open(file)) {
+    List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(saved.map) : List.of();
+    List<String> unsavedSettings = UnsavedSettings.of(saved.map);
+    String place = streams ? "standard output" : file.toString();
+    try (BackupFile backup = BackupFile.open(target)) {
+      if (streams) {
+        Files.delete(target);
+        backup.copyTo(piece -> write(piece, standard));
+      }
       String took = Amounts.took(System.nanoTime() - beganNanos);
       Facts facts =
           BackupFacts.of(backup)
@@ -107,11 +131,11 @@ public final class BackupCommand extends ClusterCommand {
               .add("keyspacesLeftOut", leftOut)
               .add("pointInTime", saved.groups.isPointInTime())
               .add("pauseMillis", pauseMillis)
-              .add("unsavedSettings", saved.unsavedSettings);
+              .add("unsavedSettings", unsavedSettings);
       if (json) {
         screen.say(facts.add("problems", keyspaces.problems()).json());
       } else {
-        screen.say("saved " + BackupFacts.summary(backup) + " to " + file + " in " + took);
+        screen.say("saved " + BackupFacts.summary(backup) + " to " + place + " in " + took);
         if (saved.groups.isPointInTime() && pauseMillis > 0) {
           screen.say(
               "all groups show one moment; writes paused for at most " + pauseMillis + " ms");
@@ -119,9 +143,10 @@ public final class BackupCommand extends ClusterCommand {
         BackupFacts.historyLine(backup).ifPresent(screen::say);
         BackupFacts.keyspaceLines(backup.keyspaces()).forEach(screen::say);
         BackupFacts.userLine(backup).ifPresent(screen::say);
-        if (!saved.unsavedSettings.isEmpty()) {
-          screen.say("these settings are not in the file; set them again after a restore:");
-          UnsavedSettings.lines(saved.unsavedSettings, "").forEach(screen::say);
+        BackupFacts.policyLine(backup).ifPresent(screen::say);
+        if (!unsavedSettings.isEmpty()) {
+          screen.say("a restored cluster has new servers; if it needs these labels, set them:");
+          UnsavedSettings.lines(unsavedSettings, "").forEach(screen::say);
         }
       }
     } catch (StartRefused refused) {
@@ -138,18 +163,30 @@ public final class BackupCommand extends ClusterCommand {
     if (!keyspaces.problems().isEmpty()) {
       throw new UserMistake(
           INCOMPLETE,
-          "'" + file + "' may lack data. " + String.join(" ", keyspaces.problems()),
+          (streams ? "the backup" : "'" + file + "'")
+              + " may lack data. "
+              + String.join(" ", keyspaces.problems()),
           "All other data is in it. Check the nodes with 'apex status', then make another backup.");
     }
     return ExitCodes.OK;
   }
 
+  private static void write(byte[] piece, Screen screen) {
+    screen.write(piece);
+    if (screen.out().checkError()) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "standard output did not take the whole backup.",
+          "Check the program or disk that receives it, and try again.");
+    }
+  }
+
   /** Writes and commits the file. */
-  private Saved save(Reachable nodes, Screen screen) throws IOException {
+  private Saved save(Reachable nodes, Path target, Screen screen) throws IOException {
     Instant began = Instant.now();
     Duration timeout = Duration.ofSeconds(timeoutSeconds);
     try (BackupSources sources = new BackupSources(nodes.addresses(), timeout);
-        BackupWriter writer = new BackupWriter(file);
+        BackupWriter writer = new BackupWriter(target);
         ProgressLine progress = new ProgressLine(screen)) {
       ClusterMap known = sources.retry("reach a leader of group 1", sources::map);
       ClusterMap map = withoutKeyspaces ? ClusterMap.UNKNOWN : known;
@@ -165,18 +202,23 @@ public final class BackupCommand extends ClusterCommand {
               || spec.commandLine().getParseResult().hasMatchedOption("--max-pause");
       BackupRun.Consistency groups =
           new BackupRun(sources, writer, progress)
-              .run(began, keyspaces.keyspaces().size(), users.capacity(), maxPauseMillis, needsCut);
+              .run(
+                  began,
+                  keyspaces.keyspaces().size(),
+                  users.capacity(),
+                  RestoredPolicy.savedOf(known),
+                  maxPauseMillis,
+                  needsCut);
       keyspaces.run(writer, began);
       if (users.hasRemaining()) {
         writer.addUsers(users);
       }
       writer.commit();
-      return new Saved(groups, keyspaces, UnsavedSettings.of(known));
+      return new Saved(groups, keyspaces, known);
     }
   }
 
-  private static List<String> quorumKeyspaces(Reachable nodes) throws IOException {
-    ClusterView view = nodes.view();
-    return view == null ? List.of() : view.keyspaces().stream().map(Keyspace::name).toList();
+  private static List<String> quorumKeyspaces(ClusterMap map) {
+    return map.keyspaces().rows().stream().map(Keyspace::name).toList();
   }
 }

@@ -1,14 +1,20 @@
 package io.apexkv.cli.backup;
 
+import io.apexkv.cli.server.Millis;
 import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
+import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.SavedKeyspace;
+import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -17,6 +23,13 @@ import java.util.Optional;
 public final class BackupFacts {
 
   private BackupFacts() {}
+
+  /** Opens the backup that an argument names; {@code -} is standard input. */
+  public static BackupFile open(Path file) throws IOException, StartRefused {
+    return file.equals(PathOrDashConverter.DASH)
+        ? BackupFile.open("standard input", System.in)
+        : BackupFile.open(file);
+  }
 
   /** What the file has. */
   public static Facts of(BackupFile backup) throws IOException {
@@ -32,7 +45,38 @@ public final class BackupFacts {
         .add("groups", backup.snapshots().stream().map(each -> group(each, historyItems)).toList())
         .add("keyspaces", keyspaces(backup.keyspaces()))
         .add("users", users(backup))
-        .add("historyRecords", historyItems);
+        .add("historyRecords", historyItems)
+        .add("policy", policy(backup));
+  }
+
+  /** Without {@code copies} if the new cluster's default applies. */
+  static Facts policy(BackupFile backup) {
+    Policy policy = backup.header().policy();
+    Facts facts = new Facts().add("known", policy != null);
+    if (policy == null) {
+      return facts;
+    }
+    if (policy.copies() != RestoredPolicy.DEFAULT_COPIES) {
+      facts.add("copies", policy.copies());
+    }
+    return facts
+        .add("deadAfterMillis", policy.deadAfterMillis())
+        .add("crossPartitionTransactions", policy.crossPartitionTransactions());
+  }
+
+  /** Empty if the policy is unknown, or that of a new cluster. */
+  static Optional<String> policyLine(BackupFile backup) {
+    return Optional.ofNullable(backup.header().policy())
+        .filter(policy -> !policy.equals(RestoredPolicy.DEFAULT))
+        .map(
+            policy ->
+                "with the policy: copies %s, dead after %s, cross-partition transactions %s"
+                    .formatted(
+                        policy.copies() == RestoredPolicy.DEFAULT_COPIES
+                            ? "as by default"
+                            : String.valueOf(policy.copies()),
+                        Millis.text(policy.deadAfterMillis()),
+                        policy.crossPartitionTransactions() ? "on" : "off"));
   }
 
   /** Without the default user. */

@@ -8,6 +8,7 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -69,7 +70,12 @@ final class BackupRun {
    * @param needsCut whether to fail if no cut is found, instead of saving each group on its own
    */
   Consistency run(
-      Instant began, int keyspaces, int usersBytes, int maxPauseMillis, boolean needsCut)
+      Instant began,
+      int keyspaces,
+      int usersBytes,
+      Policy policy,
+      int maxPauseMillis,
+      boolean needsCut)
       throws IOException {
     this.began = began;
     clientKind = maxPauseMillis > 0 ? SnapshotOffer.POINT_IN_TIME : SnapshotOffer.TAKES_TABLES;
@@ -86,7 +92,8 @@ final class BackupRun {
             began,
             groups,
             keyspaces,
-            usersBytes));
+            usersBytes,
+            policy));
     long[] indexes = new long[groups];
     for (int i = 0; i < groups; i++) {
       int group = i + 1;

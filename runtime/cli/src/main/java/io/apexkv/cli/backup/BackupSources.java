@@ -121,6 +121,9 @@ final class BackupSources implements AutoCloseable {
         newest = other.get();
       }
     }
+    if (newest.map().servers().isEmpty()) {
+      throw new SourceFailed("it does not know the cluster map yet");
+    }
     return newest.map();
   }
 

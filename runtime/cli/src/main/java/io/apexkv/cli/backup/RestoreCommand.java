@@ -9,6 +9,7 @@ import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ClusterIdConverter;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
+import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     description = {
       "Restores a backup into a new cluster.",
-      "The cluster gets a new id, and the groups and quorum keyspaces of the backup."
+      "The cluster gets a new id, and the groups, keyspaces, users and policy of the backup."
           + " With --groups it gets more groups. No data is overwritten.",
       "",
       "With FILE alone it creates a local cluster, which 'apex up' starts. With"
@@ -54,12 +55,19 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.FAILED_TEXT, ExitCodes.WRONG_USE_TEXT},
     footer = {
       "  ./apex restore monday.backup && ./apex up",
+      "  gunzip < monday.backup.gz | ./apex restore -",
       "  ./apex restore monday.backup --groups 16 --dir larger",
       "  ./apex restore monday.backup --cluster 5eed2 --id 1 /var/lib/apexkv/node1"
     })
 public final class RestoreCommand extends ApexCommand {
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "A file that 'apex backup' wrote.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      converter = PathOrDashConverter.class,
+      description =
+          "A file that 'apex backup' wrote, or a pipe. - is standard input. A pipe is first copied"
+              + " to the temporary directory.")
   private Path file;
 
   @Parameters(
@@ -127,7 +135,7 @@ public final class RestoreCommand extends ApexCommand {
     }
     Screen screen = Screen.of(spec);
     List<String> report;
-    try (BackupFile backup = BackupFile.open(file);
+    try (BackupFile backup = BackupFacts.open(file);
         ProgressLine progress = new ProgressLine(screen)) {
       boolean isLocal = data == null && cluster == null && node == null;
       report = isLocal ? restoreCluster(backup, progress) : restoreNode(backup, progress);
@@ -257,19 +265,24 @@ public final class RestoreCommand extends ApexCommand {
     BackupFacts.historyLine(backup).ifPresent(lines::add);
     lines.addAll(BackupFacts.keyspaceLines(keyspaces(backup)));
     BackupFacts.userLine(backup).ifPresent(lines::add);
+    BackupFacts.policyLine(backup).ifPresent(lines::add);
     if (isSplit(backup)) {
       lines.add(
           "The backup had "
               + Amounts.count(backup.header().groups(), "group")
               + ". Keys without a common hash tag may be separated.");
     }
-    lines.add("A backup lacks these settings. If you used them, set them after the start:");
-    lines.addAll(
-        UnsavedSettings.lines(
-            UnsavedSettings.ALL, data == null ? dir.toPaste() : " --servers ADDRESS"));
-    lines.add(
-        "Placement and voters are those of a new cluster: replicas are spread by host, and"
-            + " as-etcd derives the voters from its members.");
+    String whichCluster = data == null ? dir.toPaste() : " --servers ADDRESS";
+    if (backup.header().policy() == null) {
+      lines.add(
+          "The saved cluster's policy is unknown: backup format "
+              + backup.header().version()
+              + " lacks it. Cross-partition transactions are off, and copies and dead-after have"
+              + " their defaults. If you had changed them, set them after the start:");
+      lines.addAll(UnsavedSettings.lines(UnsavedSettings.POLICY, whichCluster));
+    }
+    lines.add("The servers are new, without zones and weights. To set them after the start:");
+    lines.addAll(UnsavedSettings.lines(List.of(UnsavedSettings.LABELS), whichCluster));
     lines.addAll(List.of(lastLines));
     if (data != null && leastNodes(backup) > 1) {
       lines.add("Its keyspaces need at least " + leastNodes(backup) + " nodes in --peers.");
@@ -278,6 +291,9 @@ public final class RestoreCommand extends ApexCommand {
   }
 
   private Facts facts(BackupFile backup, String newCluster, Path directory) throws IOException {
+    List<String> unsaved =
+        new ArrayList<>(backup.header().policy() == null ? UnsavedSettings.POLICY : List.of());
+    unsaved.add(UnsavedSettings.LABELS);
     return new Facts()
         .add("cluster", newCluster)
         .add("directory", directory)
@@ -286,6 +302,7 @@ public final class RestoreCommand extends ApexCommand {
         .add("checksum", backup.checksum())
         .add("keyspaces", BackupFacts.keyspaces(keyspaces(backup)))
         .add("historyRecords", backup.historyItems())
-        .add("unsavedSettings", UnsavedSettings.ALL);
+        .add("policy", BackupFacts.policy(backup))
+        .add("unsavedSettings", unsaved);
   }
 }

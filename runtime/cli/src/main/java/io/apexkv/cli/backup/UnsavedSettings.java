@@ -6,36 +6,23 @@ import io.apexkv.kernel.map.ServerRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The settings of the cluster map, which a backup does not contain, as commands that set them. */
+/** The settings that a backup does not contain, as commands that set them. */
 final class UnsavedSettings {
 
-  /** Every such setting, for {@code restore}, which does not know the saved cluster's values. */
-  static final List<String> ALL =
+  /** Backups before format 4 lack these. */
+  static final List<String> POLICY =
       List.of(
           "server policy --cross-partition-transactions",
-          "server policy --copies N --dead-after TIME",
-          "server set ID --zone ZONE --virtual-nodes N");
+          "server policy --copies N --dead-after TIME");
+
+  /** Zones and weights describe machines, and those of a restored cluster may be others. */
+  static final String LABELS = "server set ID --zone ZONE --virtual-nodes N";
 
   private UnsavedSettings() {}
 
-  /** The commands for those settings in which a new cluster may differ. */
+  /** The commands for the labels of the map's servers. */
   static List<String> of(ClusterMap map) {
     List<String> commands = new ArrayList<>();
-    if (map.servers().isEmpty()) {
-      return commands; // the node does not know the map
-    }
-    ClusterMap.Policy policy = map.policy();
-    if (policy.crossPartitionTransactions()) {
-      commands.add("server policy --cross-partition-transactions");
-    }
-    // A new cluster with more founders than the default has one copy for each founder.
-    if (policy.copies() != ClusterMap.Policy.DEFAULT_COPIES
-        || map.servers().size() > policy.copies()) {
-      commands.add("server policy --copies " + policy.copies());
-    }
-    if (policy.deadAfterMillis() != ClusterMap.Policy.DEFAULT_DEAD_AFTER_MILLIS) {
-      commands.add("server policy --dead-after " + policy.deadAfterMillis() + "ms");
-    }
     for (ServerRow server : map.servers()) {
       String options =
           (server.zone().isEmpty() ? "" : " --zone " + ShellLine.quoted(server.zone()))

@@ -96,7 +96,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
    */
   static FileExplanation ofBackup(Path path, @Nullable Consumer<Facts> rows) throws IOException {
     Facts facts = new Facts().add("kind", "backup");
-    try (BackupFile backup = BackupFile.open(path)) {
+    try (BackupFile backup = BackupFacts.open(path)) {
       facts = BackupFacts.of(backup);
       backup.verify();
       if (rows != null) {

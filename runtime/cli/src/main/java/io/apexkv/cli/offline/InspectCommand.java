@@ -2,6 +2,7 @@ package io.apexkv.cli.offline;
 
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Facts;
@@ -46,7 +47,11 @@ import picocli.CommandLine.Parameters;
     })
 public final class InspectCommand extends ApexCommand {
 
-  @Parameters(index = "0", paramLabel = "PATH", description = "The file.")
+  @Parameters(
+      index = "0",
+      paramLabel = "PATH",
+      converter = PathOrDashConverter.class,
+      description = "The file. A backup may also be a pipe, or - for standard input.")
   private Path path;
 
   @Option(
@@ -65,7 +70,9 @@ public final class InspectCommand extends ApexCommand {
     Screen screen = Screen.of(spec);
     Consumer<Facts> row = facts -> screen.say(json ? facts.json() : facts.line());
     FileExplanation explanation =
-        BackupFile.isBackup(path)
+        path.equals(PathOrDashConverter.DASH)
+                || BackupFile.isStream(path)
+                || BackupFile.isBackup(path)
             ? FileExplanation.ofBackup(path, all ? row : null)
             : explainDataFile(all ? row : facts -> {});
     Facts facts = explanation.facts();

@@ -34,8 +34,9 @@ import picocli.CommandLine.Parameters;
           + " cluster at HOST:PORT.",
       "Give one command as arguments, or several with -c options or through a pipe (one per line; a"
           + " line that begins with # is a comment). Without a command you get a prompt.",
-      "In a line, a value is everything up to the end of the line, also a #. Other words with"
-          + " spaces need 'single' or \"double\" quotes; in double quotes you can write \\n"
+      "In a line, a value is everything up to the end of the line. If it seems to have a comment or"
+          + " an option, such as NX or --ttl, it needs quotes. Other words with spaces need"
+          + " 'single' or \"double\" quotes; in double quotes you can write \\n"
           + " \\r"
           + " \\t \\\\ \\\" \\' and \\xHH. Arguments are taken as your shell passes them, in UTF-8."
           + " Everything after -- belongs to the command, even if it looks like an option.",
@@ -136,7 +137,7 @@ public final class CliCommand extends ApexCommand {
       List<Statement> statements =
           statements(
               words.stream().dropWhile(CliArguments::isAddress).toList(),
-              new StatementReader(screen, chosen, target::history));
+              new StatementReader(chosen, target::history));
       if (statements.size() == 1 && statements.getFirst() instanceof Statement.Help(Verb about)) {
         return Interpreter.help(about, screen).exitCode;
       }
@@ -204,7 +205,7 @@ public final class CliCommand extends ApexCommand {
     List<Statement> statements = new ArrayList<>();
     for (CommandWords words : all) {
       try {
-        statements.add(parser.parse(words, ""));
+        statements.add(parser.parse(words));
       } catch (BadLine bad) {
         throw new UserMistake(
             bad.sentence(),
@@ -238,7 +239,7 @@ public final class CliCommand extends ApexCommand {
     StatementReader parser = interpreter.reader();
     try {
       for (byte[] line = lines.next(); line != null; line = lines.next()) {
-        if (!interpreter.run(parser.parse(new LineWords(line), place(lines)))) {
+        if (!interpreter.run(parser.parse(new LineWords(line)))) {
           return true;
         }
         if (screen.out().checkError()) {

@@ -18,7 +18,7 @@ interface CommandWords {
   Word rest() throws BadLine;
 
   /** What is doubtful in the words that were read. */
-  default Set<SyntaxWarning> doubts() {
+  default Set<Ambiguity> doubts() {
     return Set.of();
   }
 
@@ -66,7 +66,7 @@ interface CommandWords {
       }
 
       @Override
-      public Set<SyntaxWarning> doubts() {
+      public Set<Ambiguity> doubts() {
         return CommandWords.this.doubts();
       }
 

@@ -82,7 +82,7 @@ final class Interpreter {
 
   /** For the lines that follow. */
   StatementReader reader() {
-    return new StatementReader(screen, keyspace, target::history);
+    return new StatementReader(keyspace, target::history);
   }
 
   void use(ChosenKeyspace chosen) {
@@ -223,7 +223,10 @@ final class Interpreter {
     } else {
       screen.table(MetricsTable.of(view));
     }
-    return Result.FINE;
+    boolean lacksNode =
+        view.nodes().stream()
+            .anyMatch(node -> view.expects(node.node()) && node.description() == null);
+    return lacksNode ? Result.NO : Result.FINE;
   }
 
   private Result status() throws IOException {

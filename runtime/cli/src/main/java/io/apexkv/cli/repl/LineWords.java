@@ -28,7 +28,7 @@ final class LineWords implements CommandWords {
   private static final Pattern BLANKS = Pattern.compile("[ \t]+");
 
   private final byte[] line;
-  private final Set<SyntaxWarning> doubts = EnumSet.noneOf(SyntaxWarning.class);
+  private final Set<Ambiguity> doubts = EnumSet.noneOf(Ambiguity.class);
   private int at;
 
   LineWords(byte[] line) {
@@ -99,7 +99,7 @@ final class LineWords implements CommandWords {
     Word word = new Word(Arrays.copyOfRange(line, from, to), false);
     if (mayBeDoubtful(word.bytes())) {
       String text = word.text();
-      Arrays.stream(SyntaxWarning.values()).filter(doubt -> doubt.isIn(text)).forEach(doubts::add);
+      Arrays.stream(Ambiguity.values()).filter(doubt -> doubt.isIn(text)).forEach(doubts::add);
     }
     return word;
   }
@@ -114,7 +114,7 @@ final class LineWords implements CommandWords {
   }
 
   @Override
-  public Set<SyntaxWarning> doubts() {
+  public Set<Ambiguity> doubts() {
     return doubts;
   }
 

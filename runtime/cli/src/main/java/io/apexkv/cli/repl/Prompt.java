@@ -73,7 +73,7 @@ final class Prompt {
 
   private boolean runLine(String line, Terminal terminal) throws IOException {
     try {
-      Statement statement = parser.parse(new LineWords(line.getBytes(UTF_8)), "");
+      Statement statement = parser.parse(new LineWords(line.getBytes(UTF_8)));
       boolean waits =
           statement instanceof Statement.Follow
               || (statement instanceof Statement.InHistory in

@@ -14,7 +14,7 @@ final class ShellWords implements CommandWords {
 
   private final List<String> words;
   private int at;
-  private Set<SyntaxWarning> doubts = Set.of();
+  private Set<Ambiguity> doubts = Set.of();
 
   ShellWords(List<String> words) {
     this.words = words;
@@ -37,7 +37,7 @@ final class ShellWords implements CommandWords {
   }
 
   @Override
-  public Set<SyntaxWarning> doubts() {
+  public Set<Ambiguity> doubts() {
     return doubts;
   }
 }

@@ -3,14 +3,13 @@ package io.apexkv.cli.repl;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Detects options of other stores in a write, such as {@code PUT k v --ttl 10}. A value is the rest
- * of its command, so they are stored. Scripts may rely on that, so they only cause a warning.
+ * of its command, so the write would store them as text.
  */
 final class StoredOptions {
   /** Word processors turn two hyphens into a dash. */
@@ -19,7 +18,9 @@ final class StoredOptions {
 
   /** The options of Redis' SET, at the end of a value. */
   private static final Pattern REDIS_OPTION =
-      Pattern.compile("(?i) (ex|px|exat|pxat|ttl)[ =]\\d\\w*$| (nx|xx|keepttl)$");
+      Pattern.compile(
+          " (?i:(ex|px|exat|pxat|ttl|lease)[ =]-?\\d\\S*|nx|xx|keepttl|ifd?(eq|ne) \\S+)(?i: get)?$"
+              + "| (EX|PX|EXAT|PXAT|GET)$");
 
   private StoredOptions() {}
 
@@ -27,11 +28,11 @@ final class StoredOptions {
    * @param before the words before the value, from the verb on
    * @param value the words that form the value
    */
-  static Set<SyntaxWarning> find(List<String> before, List<String> value) {
-    Set<SyntaxWarning> doubts = EnumSet.noneOf(SyntaxWarning.class);
+  static Set<Ambiguity> find(List<String> before, List<String> value) {
+    Set<Ambiguity> doubts = EnumSet.noneOf(Ambiguity.class);
     value.forEach(word -> addIfOption(word, doubts));
     if (value.size() == 1) { // such as a flag that is stored on purpose
-      doubts.remove(SyntaxWarning.OPTION);
+      doubts.remove(Ambiguity.OPTION);
       return doubts;
     }
     if (before.size() > 1) { // PUT --ttl 10 k v
@@ -39,28 +40,36 @@ final class StoredOptions {
     }
     Matcher redis =
         REDIS_OPTION.matcher(
-            String.join(" ", value.subList(Math.max(0, value.size() - 3), value.size())));
+            String.join(" ", value.subList(Math.max(0, value.size() - 4), value.size())));
     if (redis.find()) {
-      doubts.add(doubtOf(Objects.requireNonNullElse(redis.group(1), redis.group(2))));
+      doubts.add(doubtOf(redis.group().strip().split("[ =]", 2)[0]));
     }
     return doubts;
   }
 
-  private static void addIfOption(String word, Set<SyntaxWarning> doubts) {
+  private static void addIfOption(String word, Set<Ambiguity> doubts) {
     Matcher option = OPTION.matcher(word);
     if (option.matches()) {
       doubts.add(doubtOf(option.group(1)));
     }
   }
 
-  private static SyntaxWarning doubtOf(String option) {
+  private static Ambiguity doubtOf(String option) {
     return switch (option.toLowerCase(Locale.ROOT)) {
-      case "ttl", "ex", "px", "exat", "pxat", "expire", "expires", "expiry" ->
-          SyntaxWarning.TTL_OPTION;
-      case "lease" -> SyntaxWarning.LEASE_OPTION;
-      case "absent", "if-absent", "if-not-exists", "nx", "xx", "cas" ->
-          SyntaxWarning.CONDITION_OPTION;
-      default -> SyntaxWarning.OPTION;
+      case "ttl", "ex", "px", "exat", "pxat", "expire", "expires", "expiry" -> Ambiguity.TTL_OPTION;
+      case "lease" -> Ambiguity.LEASE_OPTION;
+      case "absent",
+          "if-absent",
+          "if-not-exists",
+          "nx",
+          "xx",
+          "cas",
+          "ifeq",
+          "ifne",
+          "ifdeq",
+          "ifdne" ->
+          Ambiguity.CONDITION_OPTION;
+      default -> Ambiguity.OPTION;
     };
   }
 }

@@ -7,8 +7,7 @@
  *   <li>{@link io.apexkv.cli.repl.CliArguments}: which arguments are options, nodes or a command.
  *   <li>{@link io.apexkv.cli.repl.CommandWords}: the words of one command, from a line with its
  *       quoting rules (LineWords) or as the shell cut them (ShellWords).
- *   <li>{@link io.apexkv.cli.repl.StatementReader}: warns of what a line may not mean
- *       (SyntaxWarning).
+ *   <li>{@link io.apexkv.cli.repl.StatementReader}: refuses what a line may not mean (Ambiguity).
  *   <li>{@link io.apexkv.cli.repl.Statement}: one parsed command; {@link io.apexkv.cli.repl.Verb}
  *       lists all commands.
  *   <li>{@link io.apexkv.cli.repl.Interpreter}: runs statements, shows their outcomes, and

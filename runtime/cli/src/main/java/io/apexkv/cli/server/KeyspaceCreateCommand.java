@@ -2,6 +2,7 @@ package io.apexkv.cli.server;
 
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
@@ -147,6 +148,12 @@ final class KeyspaceCreateCommand extends MapCommand {
     boolean isNew = before.map().keyspaces().named(name) == null;
     HistoryCatalog histories = isNew ? before.histories() : HistoryCatalog.NONE;
     histories.refuse(name, "Choose another name.");
+    if (!histories.isKnown()) { // the new keyspace would hide a history keyspace of its name
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "can't check that the name is free. " + histories.unavailableMessage(),
+          "Nothing was changed. Check the cluster with 'apex status'.");
+    }
     Census changed =
         change(
             before,
@@ -165,10 +172,6 @@ final class KeyspaceCreateCommand extends MapCommand {
                 settings.write(),
                 isSloppy ? ", sloppy" : ""));
     sentences.addAll(new KeyspaceExplanation(census.keyspace(name)).problems());
-    if (!histories.isKnown()) {
-      sentences.add(
-          histories.unavailableMessage() + " If one has this name, commands now mean the new one.");
-    }
     sentences.add("With skewed clocks, the first of two successive writes may win.");
     sentences.add("To use it: " + pasted("cli --keyspace " + name));
     say(census.keyspace(name).facts(), sentences);

@@ -13,7 +13,12 @@ import picocli.CommandLine.Command;
           + " lack writes. TOMBSTONE is the age of the oldest deletion that is still kept."
           + " KEYS is an estimate while copies differ."
     },
-    exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      "1:The list lacks the history keyspaces, because group 1 does not answer.",
+      MapCommand.NO_ANSWER_TEXT,
+      ExitCodes.WRONG_USE_TEXT
+    },
     footer = {"  ./apex keyspace list", "  ./apex keyspace list --servers 10.0.0.1:7001 --json"})
 final class KeyspaceListCommand extends MapCommand {
 
@@ -24,5 +29,8 @@ final class KeyspaceListCommand extends MapCommand {
         new KeyspaceList(census, catalog, new HistoryAdmin(census).list(catalog.names()));
     show(list.table());
     say(list.facts(), list.sentences());
+    if (!catalog.isKnown()) {
+      fail();
+    }
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 
 /** A time with its unit, such as {@code 30s}, as milliseconds. */
-final class Millis implements ITypeConverter<Long> {
+public final class Millis implements ITypeConverter<Long> {
 
   private record TimeWord(String name, long millis) {}
 
@@ -23,7 +23,7 @@ final class Millis implements ITypeConverter<Long> {
   }
 
   /** In the largest unit that gives a whole number. */
-  static String text(long millis) {
+  public static String text(long millis) {
     TimeWord unit =
         UNITS.stream().filter(one -> millis % one.millis == 0).findFirst().orElseThrow();
     return millis / unit.millis + unit.name;

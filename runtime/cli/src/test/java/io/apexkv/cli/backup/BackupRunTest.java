@@ -12,6 +12,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.backup.WritePause;
+import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import java.io.IOException;
@@ -76,7 +77,8 @@ class BackupRunTest {
         BackupWriter writer = new BackupWriter(directory.resolve(name));
         ProgressLine progress = new ProgressLine(screen)) {
       BackupRun.Consistency saved =
-          new BackupRun(sources, writer, progress).run(Instant.now(), 0, 0, pauseMillis, needsCut);
+          new BackupRun(sources, writer, progress)
+              .run(Instant.now(), 0, 0, RestoredPolicy.DEFAULT, pauseMillis, needsCut);
       writer.commit();
       return saved;
     }

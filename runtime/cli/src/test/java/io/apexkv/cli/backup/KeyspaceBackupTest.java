@@ -12,6 +12,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.backup.SavedKeyspace.MissingWrites;
@@ -96,7 +97,8 @@ class KeyspaceBackupTest {
       try (ApexClient client = ApexClient.connect(first.getFirst())) {
         client.keyspace("carts").put("k", "v"); // with W = 3, every copy now serves
       }
-      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, 0, false);
+      new BackupRun(sources, file, progress)
+          .run(Instant.now(), 1, 0, RestoredPolicy.DEFAULT, 0, false);
       nodes.closeNewest();
       nodes.closeNewest();
 
@@ -120,7 +122,8 @@ class KeyspaceBackupTest {
     try (BackupWriter file = new BackupWriter(file())) {
       KeyspaceBackup keyspaces =
           new KeyspaceBackup(Reachable.at(addresses), sources, map, LONG, progress);
-      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, 0, false);
+      new BackupRun(sources, file, progress)
+          .run(Instant.now(), 1, 0, RestoredPolicy.DEFAULT, 0, false);
       keyspaces.run(file, Instant.now());
       file.commit();
       return keyspaces.problems();

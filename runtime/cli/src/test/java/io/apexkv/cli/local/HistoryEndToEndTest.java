@@ -72,7 +72,9 @@ class HistoryEndToEndTest extends LocalClusterFixture {
     apex("keyspace drop config --yes").ended(64).said("there is no keyspace");
 
     apex("kill 2").ended(0);
-    apex("keyspace list").ended(0).said("carts quorum").said("Group 1 does not report");
+    apex("keyspace list").ended(1).said("carts quorum").said("Group 1 does not report");
+    apex("keyspace create more --kind quorum --copies 1").ended(1).said("that the name is free");
+    apex("cli METRICS").ended(1);
     apex("cli --keyspace carts", "PUT a 1").ended(0);
   }
 

@@ -47,7 +47,7 @@ class KeyspaceBackupEndToEndTest extends LocalClusterFixture {
     on("part", "restore", file("part")).ended(0).said("MAY LACK keys");
     on("old", "backup", file("plain"), "--without-keyspaces", "--json")
         .ended(0)
-        .said("\"formatVersion\":1");
+        .said("\"keyspacesLeftOut\":[\"carts\"");
     on("old", "kill", "all").ended(0);
 
     String two = Ports.someFree(2).toString();

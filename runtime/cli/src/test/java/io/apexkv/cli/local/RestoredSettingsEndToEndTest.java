@@ -8,15 +8,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The commands that {@code backup} prints give a restored cluster the saved cluster's settings. */
+/** A restored cluster has the saved cluster's policy. Labels of servers are only named. */
 @Tag("full")
 class RestoredSettingsEndToEndTest extends LocalClusterFixture {
 
   @Test
-  void backupAndRestoreNameEachSettingThatTheFileLacks() {
+  void aRestoreAppliesThePolicyAndNamesTheLabels() {
     on(
             "old",
-            "up --memory 128m --cross-partition-transactions",
+            "up --memory 128m --groups 2 --cross-partition-transactions",
             "--ports",
             Ports.someFree(1).toString())
         .ended(0);
@@ -24,13 +24,25 @@ class RestoredSettingsEndToEndTest extends LocalClusterFixture {
     on("old", "server set 1 --zone a --virtual-nodes 300").ended(0);
     String policy = on("old", "server policy --json").ended(0).out();
     List<String> commands = backUp("old", "saved");
-    assertEquals("server set 1 --zone a --virtual-nodes 300", commands.getLast());
+    assertEquals(List.of("server set 1 --zone a --virtual-nodes 300"), commands);
     on("old", "kill", "all").ended(0);
 
     ApexRun restore =
-        on("new", "restore", file("saved"), "--ports", Ports.someFree(1).toString()).ended(0);
-    restore.said("Placement and voters");
+        on(
+                "new",
+                "restore",
+                file("saved"),
+                "--groups",
+                "4",
+                "--ports",
+                Ports.someFree(1).toString())
+            .ended(0);
+    restore.said("copies 5, dead after 30m, cross-partition transactions on");
     on("new", "up --memory 128m").ended(0);
+    assertEquals(policy, on("new", "server policy --json").out());
+    on("new", "cli", "TXN THEN PUT a 1 AND PUT b 1 AND PUT c 1 AND PUT d 1").ended(0);
+    on("new", "kill", "all").ended(0);
+    on("new", "up").ended(0);
     assertEquals(List.of(), backUp("new", "defaults"));
     for (String command : commands) {
       Stream.of(command.split(" ")).filter(word -> word.startsWith("--")).forEach(restore::said);

@@ -2,13 +2,8 @@ package io.apexkv.cli.repl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.console.text.Screen;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.io.Writer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,58 +11,72 @@ import org.junit.jupiter.api.Test;
 
 class StatementReaderTest {
 
-  private final StringWriter err = new StringWriter();
   private final StatementReader parser =
-      new StatementReader(
-          new Screen(new PrintWriter(Writer.nullWriter()), new PrintWriter(err), false, false),
-          ChosenKeyspace.DEFAULT,
-          _ -> Optional.empty());
+      new StatementReader(ChosenKeyspace.DEFAULT, _ -> Optional.empty());
 
-  private String warnings(String line) throws BadLine {
-    err.getBuffer().setLength(0);
-    parser.parse(new LineWords(line.getBytes(UTF_8)), "line 1: ");
-    return err.toString();
+  private String refusal(String line) {
+    return refusal(new LineWords(line.getBytes(UTF_8)));
+  }
+
+  /** Empty if the command is accepted. */
+  private String refusal(CommandWords words) {
+    try {
+      parser.parse(words);
+      return "";
+    } catch (BadLine bad) {
+      return bad.sentence();
+    }
   }
 
   @Test
-  void whatTheWriterHardlyMeantGetsAWarning() throws BadLine {
-    assertTrue(warnings("PUT port 8080  # the default").startsWith("warning: line 1: '#' begins"));
-    assertTrue(warnings("PUT \u201cmy key\u201d v").contains("curly quote"));
-    assertTrue(warnings("GET key\u00a0").contains("no-break"));
+  void whatTheWriterHardlyMeantIsRefused() {
+    assertTrue(refusal("PUT port 8080  # the default").startsWith("'#' begins"));
+    assertTrue(refusal("PUT \u201cmy key\u201d v").contains("curly quote"));
+    assertTrue(refusal("GET key\u00a0").contains("no-break"));
   }
 
   @Test
-  void plainAndQuotedTextGetsNone() throws BadLine {
+  void plainAndQuotedTextIsAccepted() {
     for (String line :
         List.of(
             "# a # b",
             "PUT c #fff",
+            "PUT note see #12",
             "PUT a#b c#",
             "PUT k 'a # b'",
             "PUT k 5\u00a0km to K\u00f6ln")) {
-      assertEquals("", warnings(line), line);
+      assertEquals("", refusal(line), line);
     }
   }
 
   @Test
   void anErrorNamesTheLikelyCause() {
     for (String line : List.of("GET port # the default", "PUT k \"v\" # why")) {
-      String said = assertThrows(BadLine.class, () -> warnings(line)).sentence();
+      String said = refusal(line);
       assertTrue(said.contains("Move the comment to its own line"), said);
     }
   }
 
   @Test
-  void aLongScriptGetsFewWarnings() throws BadLine {
-    for (int i = 0; i < 4; i++) {
-      warnings("PUT a 1 # b");
+  void everyOptionOfRedisIsRefused() {
+    for (String options :
+        List.of(
+            "NX",
+            "xx get",
+            "GET",
+            "EX 10 NX",
+            "PX 1.5 GET",
+            "EX -1",
+            "EX",
+            "KEEPTTL",
+            "IFEQ old",
+            "lease=7")) {
+      assertTrue(refusal("PUT k v " + options).contains("looks like an option"), options);
     }
-    assertTrue(warnings("PUT a 1 # b").contains("get no warning"));
-    assertEquals("", warnings("PUT a 1 # b"));
   }
 
   @Test
-  void anOptionThatIsStoredNamesTheRightCommand() throws BadLine {
+  void aRefusedOptionNamesTheRightCommand() {
     Map<String, String> advice =
         Map.of(
             "PUT k v --ttl 10",
@@ -85,30 +94,29 @@ class StatementReaderTest {
             "APPEND k v --keyspce carts",
             "before the command");
     for (Map.Entry<String, String> entry : advice.entrySet()) {
-      assertTrue(warnings(entry.getKey()).contains(entry.getValue()), entry::toString);
+      assertTrue(refusal(entry.getKey()).contains(entry.getValue()), entry::toString);
       assertTrue(
-          argumentWarnings(entry.getKey().split(" ", -1)).contains(entry.getValue()),
+          argumentRefusal(entry.getKey().split(" ", -1)).contains(entry.getValue()),
           entry::toString);
     }
   }
 
   @Test
-  void dashesThatAreDataGetNoWarning() throws BadLine {
+  void dashesThatAreDataAreAccepted() {
     for (String line :
         List.of(
             "PUT k 'v --ttl 10'",
             "PUT k a - b -5",
             "PUT k --verbose",
             "CAS k --absent a b",
-            "PUT k my ex")) {
-      assertEquals("", warnings(line), line);
+            "PUT k my ex",
+            "PUT k what you get")) {
+      assertEquals("", refusal(line), line);
     }
-    assertEquals("", argumentWarnings("PUT", "k", "v --ttl 10"));
+    assertEquals("", argumentRefusal("PUT", "k", "v --ttl 10"));
   }
 
-  private String argumentWarnings(String... words) throws BadLine {
-    err.getBuffer().setLength(0);
-    parser.parse(new ShellWords(List.of(words)), "");
-    return err.toString();
+  private String argumentRefusal(String... words) {
+    return refusal(new ShellWords(List.of(words)));
   }
 }

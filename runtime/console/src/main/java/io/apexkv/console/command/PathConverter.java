@@ -13,6 +13,10 @@ public final class PathConverter implements ITypeConverter<Path> {
 
   @Override
   public Path convert(String text) {
+    if (text.equals("-")) { // see PathOrDashConverter
+      throw new TypeConversionException(
+          "it takes a path, and not - for standard input or output. For a file named -, write ./-");
+    }
     try {
       return of(text);
     } catch (UserMistake mistake) {

@@ -36,6 +36,11 @@ public record Screen(PrintWriter out, PrintWriter err, boolean terminal, boolean
         line.getColorScheme().ansi().enabled());
   }
 
+  /** For a command whose standard output carries data: its report goes to standard error. */
+  public Screen onErrors() {
+    return new Screen(err, err, StandardError.isTerminal(), StandardError.hasColour());
+  }
+
   /** Whether a person is there who can be asked: both input and output are a terminal. */
   public boolean canAsk() {
     Console console = System.console();

@@ -11,11 +11,13 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.node.StartRefused;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -42,14 +44,21 @@ public final class BackupFile implements Closeable {
 
   private static final String REMEDY =
       "Copy the file again from where it was made, or use another backup.";
+  private static final String EXPECTED = "Give a file that 'apex backup' wrote.";
 
   /** Gets the payload of a snapshot in order; each piece but the last has {@link #PIECE_BYTES}. */
   interface PieceSink {
     void piece(ByteBuffer piece) throws IOException;
   }
 
-  private final Path path;
+  /** What messages call the backup. */
+  private final String name;
+
   private final FileChannel channel;
+
+  /** The part of a stream that is not yet copied to the channel; empty for a regular file. */
+  private final InputStream unread;
+
   private final BackupHeader header;
   private final List<SnapshotHeader> snapshots = new ArrayList<>();
   private final List<SavedKeyspace> keyspaces = new ArrayList<>();
@@ -70,9 +79,11 @@ public final class BackupFile implements Closeable {
   /** -1 until they are counted. */
   private long historyItems = -1;
 
-  private BackupFile(Path path, FileChannel channel) throws IOException, StartRefused {
-    this.path = path;
+  private BackupFile(String name, FileChannel channel, InputStream unread)
+      throws IOException, StartRefused {
+    this.name = name;
     this.channel = channel;
+    this.unread = unread;
     header = readBeginning();
     for (long group = 1; group <= header.groups(); group++) {
       snapshots.add(readGroup(group));
@@ -82,8 +93,8 @@ public final class BackupFile implements Closeable {
       keyspaces.add(readKeyspace());
     }
     users = header.usersBytes() == 0 ? null : readUsers();
-    if (channel.size() > end) {
-      throw damaged("it has " + channel.size() + " bytes, expected " + end);
+    if (hasBytes(1)) {
+      throw damaged("it has at least " + channel.size() + " bytes, expected " + end);
     }
   }
 
@@ -97,47 +108,85 @@ public final class BackupFile implements Closeable {
     }
   }
 
+  /** Whether a path can be read only once, such as a named pipe. */
+  public static boolean isStream(Path path) {
+    return Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path);
+  }
+
   /**
-   * Opens a backup.
+   * Opens a backup in a file or a named pipe.
    *
    * @throws StartRefused if it is none, has another version, is cut, or has a damaged header
    */
   public static BackupFile open(Path path) throws IOException, StartRefused {
-    if (!isBackup(path)) {
-      throw new StartRefused(
-          Files.exists(path)
-              ? "'" + path + "' is not a backup: expected a file that begins with 'APXK'."
-              : "there is no file '" + path + "'.",
-          "Give a file that 'apex backup' wrote.");
+    String name = "'" + path + "'";
+    if (isStream(path)) {
+      try (InputStream in = Files.newInputStream(path)) {
+        return open(name, in);
+      }
     }
-    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
+    if (!Files.isRegularFile(path)) {
+      throw Files.exists(path)
+          ? noBackup(name)
+          : new StartRefused("there is no file " + name + ".", EXPECTED);
+    }
+    return open(
+        name, FileChannel.open(path, StandardOpenOption.READ), InputStream.nullInputStream());
+  }
+
+  /**
+   * The same for a stream, which is read to its end. It is copied to the temporary directory, into
+   * a file without a name, so that no crash leaves the data there.
+   */
+  public static BackupFile open(String name, InputStream in) throws IOException, StartRefused {
+    FileChannel copy =
+        FileChannel.open(
+            Files.createTempFile("apex-backup-", ".part"),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
+    return open(name, copy, in);
+  }
+
+  private static BackupFile open(String name, FileChannel channel, InputStream unread)
+      throws IOException, StartRefused {
     try {
-      return new BackupFile(path, channel);
+      return new BackupFile(name, channel, unread);
     } catch (IOException | StartRefused failed) {
       channel.close();
       throw failed;
     }
   }
 
+  private static StartRefused noBackup(String name) {
+    return new StartRefused(
+        name + " is not a backup: expected a file that begins with 'APXK'.", EXPECTED);
+  }
+
   private BackupHeader readBeginning() throws IOException, StartRefused {
+    if (!hasBytes(Integer.BYTES) || read(0, Integer.BYTES).getInt() != BackupHeader.MAGIC) {
+      throw noBackup(name);
+    }
     requireBytes(2L * Integer.BYTES, "the version");
     int version = read(Integer.BYTES, Integer.BYTES).getInt();
-    if (version < BackupHeader.VERSION || version > BackupHeader.VERSION_WITH_USERS) {
+    if (version < BackupHeader.VERSION || version > BackupHeader.VERSION_WITH_POLICY) {
       throw new StartRefused(
-          "'"
-              + path
-              + "' has backup format version "
+          name
+              + " has backup format version "
               + version
               + ", but this program reads versions "
               + BackupHeader.VERSION
               + " to "
-              + BackupHeader.VERSION_WITH_USERS
+              + BackupHeader.VERSION_WITH_POLICY
               + ".",
           "Run the version of ApexKV that wrote it.");
     }
     BackupHeader found = BackupHeader.decode(readHeader(BackupHeader.bytes(version), "the header"));
     if (found == null) {
-      throw damaged("expected a cluster with 1 to " + Config.MAX_GROUPS + " groups in the header");
+      throw damaged(
+          "expected a cluster with 1 to "
+              + Config.MAX_GROUPS
+              + " groups and valid settings in the header");
     }
     return found;
   }
@@ -255,6 +304,13 @@ public final class BackupFile implements Closeable {
     return end;
   }
 
+  /** Gives the bytes of the whole file, in order. */
+  public void copyTo(Consumer<byte[]> pieces) throws IOException {
+    for (long done = 0; done < end; done += PIECE_BYTES) {
+      pieces.accept(read(done, (int) Math.min(PIECE_BYTES, end - done)).array());
+    }
+  }
+
   /** Eight hex digits that depend on the whole file, so that people can tell backups apart. */
   public String checksum() {
     return HexFormat.of().toHexDigits(checksum);
@@ -314,17 +370,29 @@ public final class BackupFile implements Closeable {
     ByteBuffer bytes = ByteBuffer.allocate(length);
     while (bytes.hasRemaining()) {
       if (channel.read(bytes, offset + bytes.position()) < 0) {
-        throw new EOFException("'" + path + "' became shorter while it was read");
+        throw new EOFException(name + " became shorter while it was read");
       }
     }
     return bytes.flip();
   }
 
+  /** Whether so many bytes follow {@link #end}. It waits for those of a stream. */
+  private boolean hasBytes(long more) throws IOException {
+    for (long missing; (missing = more - (channel.size() - end)) > 0; ) {
+      byte[] piece = unread.readNBytes((int) Math.min(missing, PIECE_BYTES));
+      if (piece.length == 0) {
+        return false;
+      }
+      FileWrites.write(channel, ByteBuffer.wrap(piece));
+    }
+    return true;
+  }
+
   private void requireBytes(long more, String what) throws IOException, StartRefused {
-    if (channel.size() - end < more) {
+    if (!hasBytes(more)) {
       throw new StartRefused(
-          "'%s' is cut off in %s: it has %d bytes, expected at least %d."
-              .formatted(path, what, channel.size(), end + more),
+          "%s is cut off in %s: it has %d bytes, expected at least %d."
+              .formatted(name, what, channel.size(), end + more),
           REMEDY);
     }
   }
@@ -336,7 +404,7 @@ public final class BackupFile implements Closeable {
   }
 
   private StartRefused damaged(String what) {
-    return new StartRefused("'" + path + "' is damaged: " + what + ".", REMEDY);
+    return new StartRefused(name + " is damaged: " + what + ".", REMEDY);
   }
 
   @Override

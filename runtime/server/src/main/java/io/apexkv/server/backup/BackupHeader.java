@@ -4,7 +4,9 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -17,9 +19,15 @@ import java.time.Instant;
  * @param groups the snapshots of groups 1 to this number follow
  * @param keyspaces so many quorum keyspaces follow the groups
  * @param usersBytes of the table of users that ends the file; 0 if there is none
+ * @param policy see {@link RestoredPolicy#savedOf}; null if it is unknown, as before version 4
  */
 public record BackupHeader(
-    ClusterId cluster, Instant began, int groups, int keyspaces, int usersBytes) {
+    ClusterId cluster,
+    Instant began,
+    int groups,
+    int keyspaces,
+    int usersBytes,
+    @Nullable Policy policy) {
 
   /** The version of the format of a file without quorum keyspaces. */
   static final int VERSION = 1;
@@ -27,8 +35,14 @@ public record BackupHeader(
   /** That of a file with some. */
   static final int VERSION_WITH_KEYSPACES = 2;
 
-  /** That of a file with users. This program writes and reads all three. */
+  /** That of a file with users. */
   static final int VERSION_WITH_USERS = 3;
+
+  /** That of a file with the cluster's policy. This program reads all four. */
+  static final int VERSION_WITH_POLICY = 4;
+
+  private static final int POLICY_AT = 44;
+  private static final int POLICY_BYTES = 16;
 
   static final int MAGIC = 0x4150584B; // "APXK"
 
@@ -37,19 +51,22 @@ public record BackupHeader(
     this(cluster, began, groups, 0);
   }
 
-  /** Of a backup without users. */
+  /** Of a backup without users and policy. */
   public BackupHeader(ClusterId cluster, Instant began, int groups, int keyspaces) {
-    this(cluster, began, groups, keyspaces, 0);
+    this(cluster, began, groups, keyspaces, 0, null);
   }
 
   /** The lowest version of the format that has all of this content. */
   public int version() {
+    if (policy != null) {
+      return VERSION_WITH_POLICY;
+    }
     return usersBytes > 0 ? VERSION_WITH_USERS : keyspaces > 0 ? VERSION_WITH_KEYSPACES : VERSION;
   }
 
   /** Without the checksum that follows. */
   static int bytes(int version) {
-    return 32 + version * Integer.BYTES;
+    return version == VERSION_WITH_POLICY ? POLICY_AT + POLICY_BYTES : 32 + version * Integer.BYTES;
   }
 
   ByteBuffer encode() {
@@ -59,7 +76,13 @@ public record BackupHeader(
     if (bytes.hasRemaining()) {
       bytes.putInt(keyspaces);
     }
-    return (bytes.hasRemaining() ? bytes.putInt(usersBytes) : bytes).flip();
+    if (bytes.hasRemaining()) {
+      bytes.putInt(usersBytes);
+    }
+    if (policy != null) {
+      bytes.putInt(policy.copies()).putInt(policy.flags()).putLong(policy.deadAfterMillis());
+    }
+    return bytes.flip();
   }
 
   /** Reads a header of these versions; null if no cluster can have it. */
@@ -68,11 +91,20 @@ public record BackupHeader(
     long low = bytes.getLong(16);
     int groups = bytes.getInt(32);
     int keyspaces = bytes.getInt(4) == VERSION ? 0 : bytes.getInt(36);
-    int usersBytes = bytes.getInt(4) == VERSION_WITH_USERS ? bytes.getInt(40) : 0;
+    int usersBytes = bytes.getInt(4) >= VERSION_WITH_USERS ? bytes.getInt(40) : 0;
+    Policy policy =
+        bytes.getInt(4) == VERSION_WITH_POLICY
+            ? new Policy(
+                bytes.getInt(POLICY_AT),
+                bytes.getLong(POLICY_AT + 8),
+                0,
+                bytes.getInt(POLICY_AT + 4))
+            : null;
     if (keyspaces < 0
         || keyspaces > KeyspaceTable.MAX_ROWS
         || usersBytes < 0
-        || usersBytes > ClientFrame.MAX_PAYLOAD_BYTES) {
+        || usersBytes > ClientFrame.MAX_PAYLOAD_BYTES
+        || (policy != null && !isValid(policy))) {
       return null;
     }
     return (high | low) == 0 || groups < 1 || groups > Config.MAX_GROUPS
@@ -82,7 +114,16 @@ public record BackupHeader(
             Instant.ofEpochMilli(bytes.getLong(24)),
             groups,
             keyspaces,
-            usersBytes);
+            usersBytes,
+            policy);
+  }
+
+  private static boolean isValid(Policy policy) {
+    return policy.copies() >= 0
+        && policy.copies() <= Config.MAX_SERVERS
+        && policy.deadAfterMillis() >= Policy.MIN_DEAD_AFTER_MILLIS
+        && policy.deadAfterMillis() <= Policy.MAX_DEAD_AFTER_MILLIS
+        && !policy.hasObsoleteFlags();
   }
 
   /** The checksum behind each header of a file. It includes the one before, or 0. */

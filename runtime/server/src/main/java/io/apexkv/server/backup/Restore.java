@@ -4,8 +4,10 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.replica.RestoredKeyspaces;
+import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -38,7 +40,7 @@ public final class Restore {
   private final @Nullable PartitionSplit split;
   private final LongConsumer progress;
 
-  /** Those of group 0: the settings of the quorum keyspaces, and the users, if there are any. */
+  /** Those of group 0: the settings of the quorum keyspaces, the policy and the users, if any. */
   private final List<ByteBuffer> items = new ArrayList<>();
 
   /**
@@ -63,6 +65,10 @@ public final class Restore {
     this.progress = progress;
     if (!settings.isEmpty()) {
       items.add(RestoredKeyspaces.item(settings, SnapshotHeaderBuilder.FIRST));
+    }
+    Policy policy = backup.header().policy();
+    if (policy != null && !policy.equals(RestoredPolicy.DEFAULT)) {
+      items.add(RestoredPolicy.item(policy, SnapshotHeaderBuilder.FIRST));
     }
     backup
         .users()

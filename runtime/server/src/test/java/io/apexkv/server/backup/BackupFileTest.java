@@ -1,5 +1,6 @@
 package io.apexkv.server.backup;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,7 +14,10 @@ import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +131,7 @@ class BackupFileTest {
       Files.write(file(), changed);
       String problem = refusal(NEW);
       assertTrue(
-          problem.contains(at < 4 ? "not a backup" : at < 7 ? "reads versions 1 to 3" : "checksum"),
+          problem.contains(at < 4 ? "not a backup" : at < 7 ? "reads versions 1 to 4" : "checksum"),
           problem);
       assertEquals(Map.of(), FileNames.sizes(data()));
     }
@@ -149,6 +153,23 @@ class BackupFileTest {
   void withoutKeyspacesTheHeaderIsThatOfVersion1() {
     ByteBuffer header = new BackupHeader(OLD, Instant.EPOCH, 2).encode();
     assertEquals(List.of(1, 36), List.of(header.getInt(4), header.limit()));
+  }
+
+  @Test
+  void aStreamIsReadLikeAFileAndRefusedAtEveryOtherLength() throws Exception {
+    byte[] whole = Files.readAllBytes(file());
+    try (BackupFile backup = BackupFile.open("the pipe", new ByteArrayInputStream(whole))) {
+      backup.verify();
+      ByteArrayOutputStream copy = new ByteArrayOutputStream();
+      backup.copyTo(copy::writeBytes);
+      assertArrayEquals(whole, copy.toByteArray());
+    }
+    for (int length = 0; length <= whole.length + 1; length++) {
+      InputStream other = new ByteArrayInputStream(Arrays.copyOf(whole, length));
+      if (length != whole.length) {
+        assertThrows(StartRefused.class, () -> BackupFile.open("the pipe", other).close());
+      }
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.apexkv.checker.history;
 
+import java.util.stream.IntStream;
+
 /**
  * The operations of one run as their clients saw them, in columns, numbered from 0 in the order of
  * their invocations.
@@ -28,6 +30,11 @@ public final class History {
   /** How many operations there are. */
   public int size() {
     return columns.size;
+  }
+
+  /** Whether any operation is OK. If none is, the history fits every store, even a broken one. */
+  public boolean hasAnswer() {
+    return IntStream.range(0, size()).anyMatch(each -> outcome(each) == OperationStatus.OK);
   }
 
   /** One more than the greatest key. */

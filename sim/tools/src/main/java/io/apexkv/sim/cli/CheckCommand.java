@@ -10,6 +10,7 @@ import io.apexkv.checker.linearizability.Budget;
 import io.apexkv.checker.linearizability.CheckResult;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.checker.linearizability.Verdict;
+import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.shell.TextInput;
@@ -50,7 +51,8 @@ import picocli.CommandLine.Spec;
       "0:All histories are linearizable.",
       "1:A history is not linearizable.",
       "2:Unknown: the check of a history ran out of time or memory.",
-      "3:An input can't be read as a history. The message says where and why.",
+      "3:An input can't be read as a history, or none of its operations succeeded. The message says"
+          + " where and why.",
       "4:The page could not be written. The message says why.",
       "64:Invalid option or argument."
     },
@@ -123,6 +125,7 @@ public final class CheckCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE|DIR",
+      converter = PathOrDashConverter.class,
       description = "Histories, or folders with histories. - is standard input.")
   private List<Path> arguments = List.of();
 
@@ -251,6 +254,12 @@ public final class CheckCommand implements Callable<Integer> {
       ParsedHistory reading =
           reader.read(model, isFailStrict ? FailMeaning.STRICT : FailMeaning.NOT_APPLIED);
       RecordedHistory recorded = reading.recorded();
+      if (!recorded.history().hasAnswer()) {
+        return new FileReport.Unreadable(
+            name,
+            "found no operation that succeeded, expected at least one: this history proves nothing."
+                + " Check that the clients reached the cluster");
+      }
       CheckResult result =
           LinearizabilityChecker.check(recorded.history(), recorded.model(), timeLimit());
       return new FileReport.Checked(name, recorded, result, reading.notes());

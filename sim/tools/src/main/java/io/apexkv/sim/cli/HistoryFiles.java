@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.console.shell.FileProblem;
 import io.apexkv.console.shell.TextInput;
 import java.io.EOFException;
@@ -24,9 +25,6 @@ final class HistoryFiles {
   /** How many times a gzip file may expand. */
   private static final int MAX_COMPRESSION = 100;
 
-  /** Stands for standard input, as it does elsewhere. */
-  private static final Path INPUT = Path.of("-");
-
   private HistoryFiles() {}
 
   /**
@@ -48,7 +46,7 @@ final class HistoryFiles {
 
   /** All files below {@code path} in the order of their paths, hidden ones left out. */
   static Argument below(Path path) {
-    if (!Files.isDirectory(path)) {
+    if (path.equals(PathOrDashConverter.DASH) || !Files.isDirectory(path)) {
       return new Argument(path, List.of(new Found(path, true)), Optional.empty());
     }
     try (Stream<Path> paths = Files.walk(path)) {
@@ -71,7 +69,7 @@ final class HistoryFiles {
 
   /** The text of a file. A name that ends with .gz means gzip. */
   static String text(Path path) throws IOException {
-    if (path.equals(INPUT)) {
+    if (path.equals(PathOrDashConverter.DASH)) {
       return TextInput.read(System.in, MOST_CHARS);
     }
     long bytes = Files.size(path);

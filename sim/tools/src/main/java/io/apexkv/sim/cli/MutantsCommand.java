@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.mutants.Hunt;
 import io.apexkv.sim.mutants.HuntResult;
@@ -132,6 +133,7 @@ public final class MutantsCommand implements Callable<Integer> {
   @Option(
       names = "--json",
       paramLabel = "FILE",
+      converter = PathOrDashConverter.class,
       description = "Writes the results of all ranges as JSON; - prints them instead of the table.")
   private Optional<Path> json = Optional.empty();
 

@@ -59,6 +59,15 @@ class CheckCommandTest {
   }
 
   @Test
+  void aHistoryWithoutAnAnswerIsThree() throws IOException {
+    for (String end : new String[] {":info", ":fail"}) {
+      Path silent = Files.writeString(folder.resolve("silent.log"), GOOD.replace(":ok", end));
+      assertEquals(3, check(good, silent));
+      assertTrue(err.toString().contains("no operation that succeeded"), err::toString);
+    }
+  }
+
+  @Test
   void someNotLinearizableIsOneAndIsExplained() {
     assertEquals(1, check(good, bad));
     assertTrue(
