@@ -17,6 +17,7 @@ import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.map.MapReport;
+import io.apexkv.server.node.SuperblockPaths;
 import io.apexkv.tools.chaos.MixedCluster.Program;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -73,6 +74,31 @@ class ReleaseUpgradeTest {
   @ValueSource(ints = {1, 2})
   void oldNodesThatAreLeftRunningDoNoHarm(int oldNodes) throws Exception {
     upgrade(Program.OLD, steps -> steps.restartAllBut(oldNodes));
+  }
+
+  /** Node 2 would pass entries of level 4 on to node 3. */
+  @Tag("long")
+  @Test
+  void noConversionStartsBesideAReleasedNodeWithoutAHold() throws Exception {
+    Path released = Path.of(System.getProperty("apex.upgradeFrom")).toAbsolutePath();
+    try (MixedCluster cluster = new MixedCluster(directory, released, RELEASED_LEVEL)) {
+      found(cluster, Program.OLD);
+      cluster.stop(1);
+      cluster.stop(2);
+      cluster.start(2, Program.RELEASED);
+      await("node 2 to recover", cluster, () -> cluster.output(2).contains("RECOVERED"));
+
+      cluster.start(1, Program.PRESENT);
+      String output = cluster.awaitEnd(1, 64).replaceAll("\\s+", " ");
+      assertTrue(output.contains(cluster.address(2) + " still runs version 0.3.0"), output);
+      assertEquals(OLD_LEVEL, SuperblockPaths.peek(cluster.data(1)).orElseThrow().level());
+
+      cluster.stop(2);
+      cluster.start(2, Program.PRESENT);
+      await("node 2 to recover", cluster, () -> cluster.output(2).contains("RECOVERED"));
+      cluster.start(1, Program.PRESENT);
+      await("node 1 to recover", cluster, () -> cluster.output(1).contains("RECOVERED"));
+    }
   }
 
   private interface Procedure {

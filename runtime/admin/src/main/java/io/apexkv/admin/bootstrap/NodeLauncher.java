@@ -9,6 +9,7 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.net.ClientRoutes;
 import io.apexkv.server.node.JoinFiles;
@@ -103,6 +104,9 @@ public final class NodeLauncher {
     }
     if (stored != null && config.isPositional() && stored.voters().size() == 1) {
       requireNoOtherCluster(settings, stored, announcer.peers());
+    }
+    if (stored != null && stored.level() < ClusterLevel.OLDEST) {
+      OldPeerCheck.run(settings, announcer.peers());
     }
     return new NodeLauncher(settings, announcer);
   }

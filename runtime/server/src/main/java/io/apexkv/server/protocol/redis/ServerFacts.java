@@ -58,6 +58,7 @@ final class ServerFacts {
                 // The level of the Redis commands, which scripts may wait for.
                 fact("apexkv_level", ClusterLevel.TWO),
                 fact("apexkv_cluster_level", node.level()),
+                fact("apexkv_oldest_level", ClusterLevel.OLDEST),
                 fact("apexkv_cluster_key", node.hasClusterKey() ? "yes" : "no"),
                 fact("apexkv_exposed", node.isExposed() ? "yes" : "no"),
                 fact("apexkv_peer_tls", node.requiresPeerTls() ? "required" : "no"),
