@@ -22,6 +22,7 @@ x-node: &node
     APEX_NODE_TLS_CERT: /key/node.pem
     APEX_NODE_TLS_KEY: /key/node-key.pem
     APEX_NODE_TLS_CLIENT_CA: /key/ca.pem
+    APEX_NODE_INITIAL_USERS: client:admin,prometheus:monitor # only for a new cluster
     APEX_CLUSTER_KEY: /key/cluster-key
   depends_on:
     key:
@@ -67,30 +68,12 @@ services:
     ports: ["127.0.0.1:7003:7001", "127.0.0.1:9003:9001"]
     volumes: ["node3:/data", "node-secrets:/key:ro"]
 
-  # Limits Prometheus' certificate to monitoring. Without a user, it could read and write all keys.
-  users:
-    <<: *apex
-    depends_on:
-      node1: {condition: service_healthy}
-      node2: {condition: service_healthy}
-      node3: {condition: service_healthy}
-    environment:
-      APEX_CLUSTER_KEY: /key/cluster-key
-    entrypoint: [sh, -ec]
-    command:
-      - |
-        apex user list --servers node1:7001 --json | grep -q '"prometheus"' ||
-          apex user add prometheus --role monitor --certificate prometheus --servers node1:7001
-    volumes: ["node-secrets:/key:ro"]
-    healthcheck:
-      disable: true
-
   prometheus:
     image: docker.io/prom/prometheus:v3.17.0
     user: "10001:65534" # the owner of the keys, and the group of its own data
     restart: unless-stopped
     depends_on:
-      users:
+      key:
         condition: service_completed_successfully
     ports: ["127.0.0.1:9090:9090"]
     volumes:

@@ -102,6 +102,7 @@ spec:
             - {name: APEX_NODE_TLS_CERT, value: /key/node.pem}
             - {name: APEX_NODE_TLS_KEY, value: /key/node-key.pem}
             - {name: APEX_NODE_TLS_CLIENT_CA, value: /key/ca.pem}
+            - {name: APEX_NODE_INITIAL_USERS, value: "client:admin,prometheus:monitor"} # only for a new cluster
             - {name: APEX_CLUSTER_KEY, value: /key/cluster-key} # for commands in the pod
           ports:
             - {name: client, containerPort: 7001}

@@ -4,7 +4,8 @@ package io.apexkv.kernel;
  * The identity of a client connection, as authenticated by the host.
  *
  * @param user {@link #DEFAULT_USER}, {@link #SERVER}, or the id of a user who has logged in
- * @param secret the id of the secret used to log in; else 0, except for {@link #MEMBER}
+ * @param secret the id of the secret used to log in; else 0, except for {@link #MEMBER} and {@link
+ *     #GUEST}
  * @param addressId equal and nonzero for all callers from one address; 0 if it is unknown
  * @param isTranslated whether the host translates the frames from another protocol. The host then
  *     ensures that the client names no hidden key, and checks the keys of a LONG_TXN
@@ -32,6 +33,12 @@ public record Principal(int user, long secret, int addressId, boolean isTranslat
    */
   public static final Principal MEMBER = new Principal(DEFAULT_USER, 1, 0, false);
 
+  /**
+   * An anonymous client at a port that is open only because servers need it. It is the default
+   * user, but may at most monitor.
+   */
+  public static final Principal GUEST = new Principal(DEFAULT_USER, 2, 0, false);
+
   /** One caller may use at most this multiple of the capacity that it leaves free. */
   private static final int MAX_USED_TO_FREE_RATIO = 3;
 
@@ -45,6 +52,11 @@ public record Principal(int user, long secret, int addressId, boolean isTranslat
   /** Whether this is {@link #MEMBER}, from any address. */
   public boolean isMember() {
     return user == DEFAULT_USER && secret == MEMBER.secret;
+  }
+
+  /** Whether this is {@link #GUEST}, from any address. */
+  public boolean isGuest() {
+    return user == DEFAULT_USER && secret == GUEST.secret;
   }
 
   /** The quota key of a session's owner. */

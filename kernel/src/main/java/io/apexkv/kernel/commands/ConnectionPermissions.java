@@ -73,7 +73,7 @@ public final class ConnectionPermissions {
       return;
     }
     Principal who = connection.who;
-    long key = 2L * who.user() + (who.isMember() ? 1 : 0);
+    long key = 3L * who.user() + (who.isMember() ? 1 : who.isGuest() ? 2 : 0);
     Permissions permissions =
         table != null && !table.knows(who) ? Permissions.NONE : byUser.get(key);
     if (permissions == null) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The state in which etcd's authentication also protects the nodes' ports, which are the peer ports
+ * The state in which etcd's authentication also protects the nodes' ports, such as the peer ports
  * of {@code as-etcd}. The permissions of the default user then belong to the servers and to etcd's
  * root, and an anonymous client may only monitor. So nobody gains a permission by it.
  *
@@ -18,7 +18,6 @@ public record ClosedPort(int keyspace) {
 
   private static final String CLOSED = "-peer-port-closed";
   private static final String PENDING = "-peer-port-closing";
-  private static final Permissions MONITOR = new Permissions(List.of(Grant.of(Permission.MONITOR)));
 
   /** Null while the ports are open. */
   public static @Nullable ClosedPort of(UserTable table) {
@@ -63,7 +62,7 @@ public record ClosedPort(int keyspace) {
   /** What a client that is no server may do. */
   Permissions permissionsOf(UserTable table, UserRow user) {
     if (user.id() == Principal.DEFAULT_USER) {
-      return table.permissionsOf(user).has(Permission.MONITOR) ? MONITOR : Permissions.NONE;
+      return table.permissionsOf(Principal.GUEST);
     }
     List<String> roles = new ArrayList<>(user.roles());
     if (roles.contains(EtcdNames.root(keyspace))) {

@@ -33,6 +33,8 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
               role("reader", Permission.READ),
               role("writer", Permission.WRITE)));
 
+  private static final Permissions MONITOR = new Permissions(List.of(Grant.of(Permission.MONITOR)));
+
   public UserTable {
     users = List.copyOf(users);
     roles = List.copyOf(roles);
@@ -81,6 +83,16 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
     return roleNamed(EtcdNames.authEnabled(keyspace)) != null;
   }
 
+  /** Whether clients without a login reach any key of a keyspace at the nodes' ports. */
+  public boolean admitsAnonymous(int keyspace) {
+    return permissionsOf(Principal.UNKNOWN).hasSome(Permission.READ, keyspace);
+  }
+
+  /** Whether the nodes' ports admit clients that etcd's authentication refuses. */
+  public boolean bypassesEtcdAuth(int keyspace) {
+    return hasEtcdAuth(keyspace) && admitsAnonymous(keyspace);
+  }
+
   /** Whether clients without a login have the role of an admin. */
   public boolean isDefaultAdmin() {
     return users.getFirst().roles().contains(ADMIN.name());
@@ -123,6 +135,9 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
       return Permissions.NONE;
     }
     UserRow user = Objects.requireNonNull(user(who.user()));
+    if (who.isGuest()) {
+      return permissionsOf(user).has(Permission.MONITOR) ? MONITOR : Permissions.NONE;
+    }
     ClosedPort port = who.isMember() ? null : ClosedPort.of(this);
     return port == null ? permissionsOf(user) : port.permissionsOf(this, user);
   }

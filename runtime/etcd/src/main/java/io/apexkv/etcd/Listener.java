@@ -18,4 +18,9 @@ public record Listener(
   public Listener(String option, SocketAddress address, @Nullable EndpointTls tls) {
     this(option, address, tls, PortPolicy.API);
   }
+
+  /** Whether it serves keys, and only to the holders of a client certificate. */
+  boolean demandsCertificates() {
+    return tls != null && tls.requiresClientCertificate() && !policy.equals(PortPolicy.METRICS);
+  }
 }

@@ -137,6 +137,11 @@ public final class NodeEndpoint {
     node.logins().setEtcdKeyspace(settings.ownsCluster ? keyspace : "");
     node.logins().setAwaitsUsers(refusesAnonymous);
     node.logins().setTrustsMembers(trustsMembers);
+    node.logins()
+        .setAdmitsOnlyMembers(
+            settings.ownsCluster
+                && !launcher.settings().tls().authenticatesPeers()
+                && settings.listeners.stream().anyMatch(Listener::demandsCertificates));
     Thread.ofPlatform()
         .daemon()
         .name("etcd-endpoint")
@@ -193,8 +198,8 @@ public final class NodeEndpoint {
       isServing = true;
       LOG.info("serves the keyspace '{}' to etcd's clients at {}", keyspace, endpoint.url());
 
-      if (settings.ownsCluster && !node.tls().authenticatesPeers()) {
-        PeerPortMonitor peerPort = new PeerPortMonitor(link, logins);
+      if (!settings.ownsCluster || !node.tls().authenticatesPeers()) {
+        PeerPortMonitor peerPort = new PeerPortMonitor(link, logins, settings.ownsCluster);
         do {
           peerPort.check();
         } while (!stopping.await(ClusterLink.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));

@@ -11,20 +11,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports how far etcd's authentication protects a peer port without TLS, in the log and INFO.
- * Closes the port if a user table that was stored below level 4 marks that as pending.
+ * Reports how far a node's port keeps out the callers that its endpoint refuses, in the log and
+ * INFO. Closes a peer port that a release below level 4 has left open.
+ *
+ * @param isPlainPeerPort whether it is a peer port of {@code as-etcd} that authenticates no peer
  */
-record PeerPortMonitor(ClusterLink link, AuthState node) {
+record PeerPortMonitor(ClusterLink link, AuthState node, boolean isPlainPeerPort) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPortMonitor.class);
 
   void check() {
-    closeIfDue();
+    if (isPlainPeerPort) {
+      closeIfDue();
+    }
     UserTable users = link.leaderStatus().users();
     PeerPortRisk risk;
-    if (ClosedPort.of(users) != null) {
+    if (isPlainPeerPort && (ClosedPort.of(users) != null || node.admitsOnlyMembers())) {
       risk = PeerPortRisk.FORGED_PEER;
     } else {
-      risk = users.hasEtcdAuth(link.keyspace()) ? PeerPortRisk.BYPASS : PeerPortRisk.NONE;
+      risk = users.bypassesEtcdAuth(link.keyspace()) ? PeerPortRisk.BYPASS : PeerPortRisk.NONE;
     }
     if (risk != node.peerPortRisk() && risk != PeerPortRisk.NONE) {
       LOG.warn(risk.warning());
@@ -40,18 +44,19 @@ record PeerPortMonitor(ClusterLink link, AuthState node) {
   private void closeIfDue() {
     int keyspace = link.keyspace();
     LeaderStatus status = link.leaderStatus();
-    if (status.usersVersion() == 0 || ClosedPort.isPending(status.users(), keyspace)) {
+    if (status.usersVersion() == 0 || isDue(status.users(), keyspace)) {
       try {
         link.changeUsers(
-                table ->
-                    ClosedPort.isPending(table, keyspace)
-                        ? ClosedPort.follow(table, keyspace)
-                        : table,
+                table -> isDue(table, keyspace) ? ClosedPort.follow(table, keyspace) : table,
                 Runnable::run)
             .join();
       } catch (CompletionException refused) {
         LOG.warn("can't store the state of the peer port: {}", refused.getMessage());
       }
     }
+  }
+
+  private static boolean isDue(UserTable table, int keyspace) {
+    return table.bypassesEtcdAuth(keyspace) || ClosedPort.isPending(table, keyspace);
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
@@ -40,13 +41,15 @@ final class HttpAuthorizer {
     this.authContext = authContext;
   }
 
-  /** Logs a request in. A cluster without users ignores the header, which may be a proxy's. */
+  /**
+   * Logs a request in. Until a cluster gets users, it ignores the header, which may be a proxy's.
+   */
   static HttpAuthorizer of(HttpCall call) throws HttpRefusal {
     AuthContext authContext = call.connection().requireAdmission();
     HttpAuthorizer authorizer = new HttpAuthorizer(call, authContext);
     String header = call.header("Authorization");
     UserTable table = authContext.known().table();
-    if (header == null || (table != null && !table.hasLogins())) {
+    if (header == null || (table != null && table.highestUser() == Principal.DEFAULT_USER)) {
       authContext.logOut();
     } else {
       authorizer.logIn(header);

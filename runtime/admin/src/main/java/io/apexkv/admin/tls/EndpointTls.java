@@ -84,6 +84,10 @@ public final class EndpointTls {
     return engine;
   }
 
+  public boolean requiresClientCertificate() {
+    return requiresClientCertificate;
+  }
+
   /** The current CAs of client certificates. */
   public List<X509Certificate> clientCas() {
     return renewed.clientCas();

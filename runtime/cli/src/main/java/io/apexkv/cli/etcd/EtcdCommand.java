@@ -1,5 +1,7 @@
 package io.apexkv.cli.etcd;
 
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.cli.log.Logs;
 import io.apexkv.cli.process.AotCache;
@@ -151,7 +153,7 @@ public final class EtcdCommand extends ApexCommand {
 
       try (GracefulShutdown stop = new GracefulShutdown();
           ClusterLink link = awaitCluster();
-          EtcdEndpoint endpoint = new EtcdEndpoint(link, settings)) {
+          EtcdEndpoint endpoint = open(link, settings)) {
         LoggerFactory.getLogger("io.apexkv.etcd.EtcdCommand")
             .info(
                 "serves the keyspace '{}' at {}",
@@ -167,6 +169,14 @@ public final class EtcdCommand extends ApexCommand {
     }
   }
 
+  private EtcdEndpoint open(ClusterLink link, EtcdEndpoint.Settings settings)
+      throws InterruptedException {
+    if (!allowsPlainText) {
+      CertificateAgreement.require(link, settings.tls());
+    }
+    return new EtcdEndpoint(link, settings);
+  }
+
   /** Waits until the cluster that the options name serves the keyspace. */
   private ClusterLink awaitCluster() throws IOException, InterruptedException {
     boolean isLocal = servers.given().isEmpty();
@@ -174,6 +184,11 @@ public final class EtcdCommand extends ApexCommand {
     while (true) {
       try {
         List<String> answering = servers.reach(dir).addresses();
+        NodeDialer dialer = NodeConnector.dialer(answering.getFirst());
+        if (isLocal && dialer.tls() == null && dialer.login().length == 0) {
+          // It belongs to the local cluster, so it must stay when 'auth enable' closes the ports.
+          NodeConnector.configure(_ -> dialer.asMember());
+        }
         return ClusterLink.await(isLocal ? answering : servers.given(), keyspace);
       } catch (UserMistake mistake) {
         if (mistake.exitCode() != Reachable.CANNOT_CONNECT

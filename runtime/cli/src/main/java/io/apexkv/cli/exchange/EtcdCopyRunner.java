@@ -12,6 +12,7 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.ValueText;
 import io.apexkv.etcd.copy.EtcdCopier;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,10 +60,18 @@ final class EtcdCopyRunner {
     }
     EtcdCopier.Copied copied;
     try (ProgressLine line = new ProgressLine(screen)) {
-      boolean ownsPeerPort = infoOf(access).contains("apexkv_etcd_keyspace:" + keyspace + "\r\n");
-      EtcdCopier.UserWriter users = new ImportUserWriter(access, ownsPeerPort);
+      String info = infoOf(access);
+      EtcdCopier.UserWriter users =
+          new ImportUserWriter(
+              access,
+              info.contains("apexkv_etcd_keyspace:" + keyspace + "\r\n"),
+              info.contains("apexkv_peer_tls:required"));
       HistorySender sender = (request, then) -> access.client().submit(request, then);
       copied = source.load(new EtcdCopier.Target(sender, users, keyspace), progress(line));
+    }
+    if (readUsers(access).map(ClosedPort::of).isPresent()) {
+      Paragraph.warn(
+          screen.err(), "The nodes have etcd's authentication, so commands need --user root.");
     }
 
     return summarize(

@@ -191,6 +191,7 @@ public final class NodeCommand extends ApexCommand {
   private @Nullable Path pidFile;
 
   @Mixin private BootstrapOptions bootstrap;
+  @Mixin private InitialUsersOption initialUsers;
   @Mixin private ClusterMapOptions mapOptions;
   @Mixin private ClusterKeyOption key;
   @Mixin private NodeTlsOptions tlsOptions;
@@ -304,13 +305,16 @@ public final class NodeCommand extends ApexCommand {
           "Use etcd's flags, such as --peer-cert-file.");
     }
     ServerTls tls = options.requireMet(asEtcd == null ? ofOptions : asEtcd.peerTls);
+    initialUsers.requireValid(tls);
     NodeDialer dialer = NodeDialer.of(tls);
     NodeConnector.configure(_ -> dialer);
     Translation entry = new Translation(config, keys, tls);
     NodeLauncher.Admission admission = asEtcd == null ? null : asEtcd.admission;
-    if (bootstrap.isOn()
-        && (cluster == null || admission != null)
-        && Bootstrap.isNeeded(directory())) {
+    boolean isFirstStart =
+        bootstrap.isOn()
+            && (cluster == null || admission != null)
+            && Bootstrap.isNeeded(directory());
+    if (isFirstStart) {
       String snapshot = asEtcd == null ? "" : asEtcd.snapshot;
       var first =
           new NodeLauncher.FirstStart(
@@ -362,6 +366,9 @@ public final class NodeCommand extends ApexCommand {
 
     BackgroundTraining.startIfNeeded(AotCache.ofThisNode(), settings.memoryBytes(), directory());
     mapOptions.applyInBackground(settings);
+    if (isFirstStart && !entry.hasJoined) {
+      initialUsers.applyInBackground(settings);
+    }
     SystemdNotifier.notifyWhenReady(
         settings, () -> endpoint.map(EndpointLauncher::isServing).orElse(true));
     Ending ending = launcher.run(running);
@@ -451,6 +458,7 @@ public final class NodeCommand extends ApexCommand {
     private final NodeConfig config;
     private final ClusterKeys keys;
     private final ServerTls tls;
+    private boolean hasJoined;
 
     Translation(NodeConfig config, ClusterKeys keys, ServerTls tls) {
       this.config = config;
@@ -460,6 +468,7 @@ public final class NodeCommand extends ApexCommand {
 
     @Override
     public MemberConfig members(@Nullable Member joined) {
+      hasJoined = joined != null;
       MemberConfig members =
           joined == null ? MemberConfig.ofIds(node, founders(config)) : adopt(joined, config);
       return asEtcd == null ? members : members.withAddresses(asEtcd.address, asEtcd.seeds);

@@ -1,5 +1,6 @@
 package io.apexkv.cli.users;
 
+import io.apexkv.admin.WideningCheck;
 import io.apexkv.cli.status.ClusterCommand;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
@@ -95,6 +96,8 @@ abstract class AuthSubcommand extends ClusterCommand {
    * the servers' own calls would lose their permissions.
    */
   private static UserTable checked(UserClient cluster, UserTable last, UserTable next) {
+    WideningCheck.ofCertificates(last, next);
+    WideningCheck.ofEtcdAuth(last, next);
     if (last.permissionsOf(Principal.MEMBER).isUnlimited()
         && !next.permissionsOf(Principal.MEMBER).isUnlimited()) {
       for (String server : cluster.servers()) {

@@ -281,7 +281,10 @@ public final class UserCommand extends ApexCommand {
 
   @Command(
       name = "remove",
-      description = {"Removes a user, and closes its connections and watches. Its keys are kept."},
+      description = {
+        "Removes a user, and closes its connections and watches. Its keys are kept.",
+        "It is refused if the user's certificate would gain the permissions of 'default'."
+      },
       footer = {"  ./apex user remove shop"})
   static final class RemoveCommand extends UserChange {
 

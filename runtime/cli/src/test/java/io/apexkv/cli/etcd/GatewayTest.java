@@ -16,6 +16,7 @@ import io.apexkv.console.text.JsonLine;
 import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.ProtocolExtensions;
+import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.RoleRow;
@@ -170,7 +171,12 @@ class GatewayTest {
       String root = "{'name':'root','password':'pw'}";
       post(at, "auth/user/add", root);
       post(at, "auth/user/grant", "{'user':'root','role':'root'}");
-      assertHas("200 ", post(at, "auth/enable", "{}"));
+      // As 0.3.0 has stored it. 'auth enable' would ask to restrict the other tests' user first.
+      RoleRow enabled = new RoleRow(EtcdNames.authEnabled(link.keyspace()), List.of());
+      new UserClient(List.of(own.address)).change(table -> table.with(enabled));
+      while (!post(at, "auth/status", "{}").contains("'enabled':true")) {
+        Thread.sleep(ClusterLink.POLL_INTERVAL);
+      }
       String token = post(at, "auth/authenticate", root).replaceFirst(".*'token':'(.*)'}", "$1");
 
       String key = "{'key':'YQ=='}";

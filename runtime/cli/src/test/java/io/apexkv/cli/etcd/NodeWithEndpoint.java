@@ -46,7 +46,7 @@ final class NodeWithEndpoint implements AutoCloseable {
     NodeSettings plain = RunningNode.formatted(directory.resolve("data"), 1, members, 1);
     settings = hasTls ? plain.withKeys(keys).withTls(tls) : plain;
     node = RunningNode.start(settings);
-    NodeConnector.configure(_ -> hasTls ? NodeDialer.of(tls) : NodeDialer.PLAIN);
+    NodeConnector.configure(_ -> NodeDialer.of(settings.tls()));
     link = ClusterLink.await(List.of(address), "etcd");
     endpoint = anotherEndpoint(options);
   }

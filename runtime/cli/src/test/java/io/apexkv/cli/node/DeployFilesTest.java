@@ -63,10 +63,19 @@ class DeployFilesTest {
   }
 
   @Test
+  void aNewClusterGetsUsersForItsCertificates() throws IOException {
+    for (String file : List.of("apexkv@.service", "compose.yaml", "kubernetes.yaml")) {
+      assertEquals(
+          List.of("client:admin,prometheus:monitor"),
+          found("deploy/" + file, "(?i)initial.users.*?(\\w+:\\w+,[\\w:,]+)"),
+          file);
+    }
+  }
+
+  @Test
   void composeGivesEachServiceOnlyItsOwnSecrets() throws IOException {
     assertEquals(List.of("key"), servicesThatMount("key"));
-    assertEquals(
-        List.of("key", "node1", "node2", "node3", "users"), servicesThatMount("node-secrets"));
+    assertEquals(List.of("key", "node1", "node2", "node3"), servicesThatMount("node-secrets"));
     assertEquals(List.of("key", "prometheus"), servicesThatMount("prometheus-secrets"));
     assertCopiesOnlyWhatIsUsed("/export/node", "deploy/compose.yaml");
     assertCopiesOnlyWhatIsUsed("/export/prometheus", "deploy/compose/prometheus.yml");

@@ -389,7 +389,7 @@ class EtcdRunbookTest {
     a.tryCtl("put k open").said("user name is empty");
     a.close();
     a.start(a.initialFlags(all));
-    a.awaitLog("was dropped, and had authentication");
+    a.awaitLog("was dropped had authentication");
     ApexRun.apex(("import " + snapshot + node).split(" ")).ended(0);
     a.tryCtl(GET + "k").said("user name is empty");
     assertEquals("v", a.awaitCtl(ROOT + GET + "k"));

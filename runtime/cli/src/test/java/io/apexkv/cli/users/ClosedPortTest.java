@@ -164,6 +164,39 @@ class ClosedPortTest {
     assertTrue(member.mustAuthenticate());
   }
 
+  @Test
+  void whereServersProveThemselvesAnAnnouncementMakesNoMember() {
+    AuthState node = new AuthState(Audit.NONE);
+    node.update(ClosedPort.follow(withAuth(UserTable.OPEN, 7), 7), true, KeyspaceTable.NONE);
+    AuthContext client = certified(node);
+    client.becomeMember();
+    assertFalse(client.principal(false).isMember());
+  }
+
+  @Test
+  void anOpenConnectionWithoutPermissionsFindsItsNewUser() {
+    AuthState node = new AuthState(Audit.NONE);
+    node.update(UserTable.OPEN, true, KeyspaceTable.NONE);
+    AuthContext client = certified(node);
+    assertEquals(Permissions.ALL, client.permissions());
+
+    UserTable table = UserTable.OPEN.withDefaultOff();
+    var user = table.newUser("a").withSecrets(List.of(Secrets.ofCertificate("a")));
+    node.update(table.with(user.withRoles(List.of("monitor"))), true, KeyspaceTable.NONE);
+    assertFalse(client.mustAuthenticate());
+  }
+
+  private static AuthContext certified(AuthState node) {
+    return new AuthContext(
+        node,
+        new AuthContext.ConnectionInfo(
+            new RemoteCaller(InetAddress.getLoopbackAddress(), "CN=a"),
+            AuditEvent.EntryPoint.CLIENT,
+            /* isPrivate= */ true,
+            /* needsLogin= */ false,
+            /* identifiesServers= */ true));
+  }
+
   private static Permissions logIn(UserTable table, String address, String name, String password) {
     AuthContext caller = caller(table, address);
     assertNull(caller.logIn(name, password).finish());

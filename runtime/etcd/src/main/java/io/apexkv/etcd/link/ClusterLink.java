@@ -54,6 +54,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   private final List<String> seeds;
   private final String name;
+  private final boolean ownsCluster;
   private final int localNode;
   private final LeaderTimeouts timeouts;
   private final LeaderPoller poll;
@@ -82,8 +83,10 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
       List<String> seeds,
       String name,
       LeaderTimeouts timeouts,
+      boolean ownsCluster,
       int localNode,
       LongSupplier activity) {
+    this.ownsCluster = ownsCluster;
     this.localNode = localNode;
     this.timeouts = timeouts;
     leaderPolls = new IdleThrottle(activity, IDLE_LEADER_PERIOD);
@@ -109,12 +112,12 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   }
 
   /**
-   * @param staysClosed whether a dropped keyspace with authentication prevents the creation
+   * @param ownsCluster whether the endpoint is a member of {@code as-etcd}
    * @param localNode the id of the node in this process; 0 if there is none
    * @param activity of that node; see {@link IdleThrottle}
    */
   public static ClusterLink await(
-      List<String> seeds, String name, boolean staysClosed, int localNode, LongSupplier activity)
+      List<String> seeds, String name, boolean ownsCluster, int localNode, LongSupplier activity)
       throws InterruptedException {
     ClusterLink link;
     try (LeaderPoller first = new LeaderPoller(seeds, Duration.ZERO, _ -> true)) {
@@ -124,10 +127,12 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
                 first.ask();
                 return first.electionTimeout();
               });
-      link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout), localNode, activity);
+      link =
+          new ClusterLink(
+              seeds, name, new LeaderTimeouts(electionTimeout), ownsCluster, localNode, activity);
     }
     try {
-      link.begin(staysClosed);
+      link.begin();
       return link;
     } catch (UserMistake | InterruptedException failed) {
       link.close();
@@ -198,7 +203,8 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     Executor afterPolls =
         CompletableFuture.delayedExecutor(
             USER_PROPAGATION.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
-    return CompletableFuture.supplyAsync(() -> new UserTableWriter(this).change(change), worker)
+    return CompletableFuture.supplyAsync(
+            () -> new UserTableWriter(this, ownsCluster).change(change), worker)
         .thenApplyAsync(isDone -> isDone, afterPolls);
   }
 
@@ -228,12 +234,12 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     }
   }
 
-  private void begin(boolean staysClosed) throws InterruptedException {
+  private void begin() throws InterruptedException {
     keyspace =
         retry(
             () -> {
               poll.ask();
-              int found = findOrCreate(staysClosed);
+              int found = findOrCreate();
               poll.ask(); // an import may have added users meanwhile
               return found;
             });
@@ -267,7 +273,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     }
   }
 
-  private int findOrCreate(boolean staysClosed) throws IOException {
+  private int findOrCreate() throws IOException {
     List<HistoryName> all = resultOf(then -> HistoryCalls.list(this::submit, then));
     for (HistoryName each : all) {
       if (each.name().equals(name)) {
@@ -278,9 +284,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
       }
     }
     requireNoSalvaged(all);
-    if (staysClosed) {
-      requireNoProtectedDrop(all);
-    }
+    requireNoProtectedDrop(all);
     HistoryCalls created =
         resultOf(
             then ->
@@ -318,8 +322,9 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
         .map(RoleRow::name)
         .anyMatch(role -> role.matches("etcd\\d+-auth-enabled") && !ofExisting.contains(role))) {
       throw new IOException(
-          ("the keyspace '%1$s' was dropped, and had authentication. Import a snapshot. To start"
-                  + " empty and without authentication: 'apex keyspace create %1$s --kind history'")
+          ("'%1$s' is missing, and a keyspace that was dropped had authentication. Import a"
+               + " snapshot. To start empty and without authentication: 'apex keyspace create %1$s"
+               + " --kind history'")
               .formatted(name));
     }
   }

@@ -1,9 +1,13 @@
 package io.apexkv.etcd.link;
 
+import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.WideningCheck;
 import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -15,8 +19,12 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** Changes the user table with compare-and-swap, based on the table that a link has polled. */
-record UserTableWriter(ClusterLink link) {
+/**
+ * Changes the user table with compare-and-swap, based on the table that a link has polled.
+ *
+ * @param ownsCluster whether the nodes' ports are the peer ports of {@code as-etcd}
+ */
+record UserTableWriter(ClusterLink link, boolean ownsCluster) {
 
   /**
    * Blocks until the link has the new table.
@@ -38,6 +46,7 @@ record UserTableWriter(ClusterLink link) {
         }
         if (written == Long.MAX_VALUE) {
           UserTable next = change.apply(last.users());
+          requireSafe(last.users(), next);
           if (!next.equals(last.users())) { // else a stale table would look like success
             sent.add(next);
           }
@@ -46,6 +55,42 @@ record UserTableWriter(ClusterLink link) {
       } while (deadline.pause(ClusterClient.RETRY_PAUSE));
     }
     return false;
+  }
+
+  private void requireSafe(UserTable last, UserTable next) {
+    try {
+      WideningCheck.ofCertificates(last, next);
+      if (!ownsCluster) {
+        WideningCheck.ofEtcdAuth(last, next);
+        if (ClosedPort.of(last) == null && ClosedPort.of(next) != null) {
+          requireClosable();
+        }
+      }
+    } catch (UserMistake unsafe) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription("apexkv: " + unsafe.paragraph())
+          .asRuntimeException();
+    }
+  }
+
+  /**
+   * With peer TLS, closed ports would lock out the certificates without a user, and make root an
+   * admin. There an admin can restrict the default user instead.
+   */
+  private void requireClosable() {
+    AdminClient node = AdminClient.of(link.lastResponder(), link.timeouts().request());
+    String info = node.info();
+    if (info.isEmpty()) {
+      throw Status.UNAVAILABLE.withDescription("apexkv: no node answers").asRuntimeException();
+    }
+    if (!info.contains("apexkv_peer_tls:no")) {
+      throw WideningCheck.restrictDefault();
+    }
+    if (node.dialer().login().length == 0) {
+      throw WideningCheck.bypass(
+          "Closing them would lock out this endpoint. Start each endpoint with an admin's"
+              + " --token-file, or use 'apex node --etcd-port'.");
+    }
   }
 
   private static boolean send(ClusterClient nodes, LeaderStatus last, UserTable next) {

@@ -66,10 +66,8 @@ final class AuthService {
     registry.add(AuthGrpc.getUserListMethod(), (_, call) -> listUsers(call));
     registry.add(AuthGrpc.getRoleGetMethod(), this::role);
     registry.add(AuthGrpc.getRoleListMethod(), (_, call) -> listRoles(call));
-    addChange(
-        AuthGrpc.getAuthEnableMethod(), (_, users) -> withPeerPort(users.with(users.enable())));
-    addChange(
-        AuthGrpc.getAuthDisableMethod(), (_, users) -> withPeerPort(users.with(users.disable())));
+    addChange(AuthGrpc.getAuthEnableMethod(), (_, users) -> withPorts(users, users.enable()));
+    addChange(AuthGrpc.getAuthDisableMethod(), (_, users) -> withPorts(users, users.disable()));
     addPreparedChange(
         AuthGrpc.getUserAddMethod(),
         request -> {
@@ -152,10 +150,13 @@ final class AuthService {
     return user -> List.of(Secrets.ofHash(hash, user));
   }
 
-  private UserTable withPeerPort(EtcdUsers users) {
-    return served.local != null && served.local.settings().ownsCluster()
-        ? ClosedPort.follow(users.table(), users.keyspace())
-        : users.table();
+  /** The nodes' ports close and open with the authentication, unless something else guards them. */
+  private UserTable withPorts(EtcdUsers users, UserTable next) {
+    boolean follows =
+        (served.local != null && served.local.settings().ownsCluster())
+            || next.bypassesEtcdAuth(users.keyspace())
+            || new ClosedPort(users.keyspace()).equals(ClosedPort.of(users.table()));
+    return follows ? ClosedPort.follow(next, users.keyspace()) : next;
   }
 
   private void status(EtcdCall<AuthEnableResponse> call) {

@@ -8,6 +8,7 @@ import io.apexkv.client.history.HistoryStep;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.Permissions;
 import io.apexkv.kernel.users.RevisionAuthorizer;
@@ -287,11 +288,18 @@ final class CallerAuthorizer {
     return !captured.isEmpty() && allows(captured.getFirst());
   }
 
-  /** A token outranks a certificate. Tokens count only while authentication is enabled. */
+  /**
+   * A token outranks a certificate. While authentication is disabled, only the cluster's own tokens
+   * count, and only if the default user is restricted. So an admin can always enable it.
+   */
   private static @Nullable UserRow userOf(
       EtcdUsers users, EtcdCaller caller, AuthSettings settings) {
-    if (users.isEnabled() && !caller.token().isEmpty()) {
-      return ownerOf(Secrets.ofToken(caller.token()), users.table());
+    if (!caller.token().isEmpty()) {
+      UserRow owner = ownerOf(Secrets.ofToken(caller.token()), users.table());
+      boolean isOwn = owner != null && !EtcdNames.isStored(owner.name());
+      if (users.isEnabled() || (isOwn && !users.table().isDefaultAdmin())) {
+        return owner;
+      }
     }
     boolean namesEtcdUser = users.isEnabled() && settings.logsInByCommonName();
     for (Secret commonName : Secrets.ofSubject(caller.subject())) {

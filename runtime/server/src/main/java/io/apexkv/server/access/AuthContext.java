@@ -46,12 +46,14 @@ public final class AuthContext {
    *
    * @param isPrivate whether the connection is safe from eavesdropping
    * @param needsLogin whether the node requires a client certificate, and none was presented
+   * @param identifiesServers whether each connection of a server has its key or certificate
    */
   public record ConnectionInfo(
       RemoteCaller caller,
       AuditEvent.EntryPoint entryPoint,
       boolean isPrivate,
-      boolean needsLogin) {}
+      boolean needsLogin,
+      boolean identifiesServers) {}
 
   private final AuthState logins;
   private final ConnectionInfo connection;
@@ -61,7 +63,10 @@ public final class AuthContext {
    */
   private final boolean isUninvited;
 
-  /** The identity without a login. A certificate is resolved once, when the users are known. */
+  /**
+   * The identity without a login. A certificate is resolved once, when the users are known, and
+   * again while it has no permissions without a user.
+   */
   private Login transportLogin;
 
   private boolean isCertificateResolved;
@@ -87,7 +92,8 @@ public final class AuthContext {
         connection.needsLogin()
             || (isUninvited && logins.remoteAnonymous() == AuthState.RemoteAnonymous.NONE);
     int user = isServer ? Principal.SERVER : needsLogin ? NOBODY : Principal.DEFAULT_USER;
-    transportLogin = new Login(user, 0, connection.caller());
+    boolean isGuest = user == Principal.DEFAULT_USER && logins.admitsOnlyMembers();
+    transportLogin = new Login(user, isGuest ? Principal.GUEST.secret() : 0, connection.caller());
     login = transportLogin;
   }
 
@@ -103,7 +109,7 @@ public final class AuthContext {
     }
     UserSnapshot known = logins.known();
     if (known != seen) {
-      if (known.isCurrent() && !isCertificateResolved) {
+      if (known.isCurrent() && (!isCertificateResolved || known.isDefaultOff())) {
         resolveCertificate(known);
       }
       UserTable table = login.user() == Principal.SERVER ? UserTable.OPEN : known.table();
@@ -197,9 +203,12 @@ public final class AuthContext {
     logins.audit.refusal(login.caller(), connection.entryPoint(), reason);
   }
 
-  /** Makes an anonymous client a {@link Principal#MEMBER}. Like a peer, it proves nothing. */
+  /**
+   * Makes an anonymous client a {@link Principal#MEMBER}. Like a peer, it proves nothing, so this
+   * has no effect where all servers prove themselves.
+   */
   public void becomeMember() {
-    if (login.user() == Principal.DEFAULT_USER) {
+    if (login.user() == Principal.DEFAULT_USER && !connection.identifiesServers()) {
       become(
           logins.trustsMembers()
               ? new Login(Principal.SERVER, 0, login.caller())
@@ -227,6 +236,9 @@ public final class AuthContext {
    * @param given the user name; optional with a token
    */
   public Attempt logIn(String given, String secret) {
+    if (logins.admitsOnlyMembers()) {
+      return new Attempt(LoginFailure.NO_CERTIFICATE);
+    }
     UserSnapshot known = logins.known();
     UserTable table = known.table();
     boolean isNamed = !given.isEmpty() && !given.equals(UserTable.DEFAULT_NAME);

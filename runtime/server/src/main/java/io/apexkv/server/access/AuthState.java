@@ -34,6 +34,7 @@ public final class AuthState {
   private volatile UserSnapshot known;
   private volatile boolean awaitsUsers;
   private volatile boolean trustsMembers;
+  private volatile boolean admitsOnlyMembers;
   private volatile RemoteAnonymous remoteAnonymous = RemoteAnonymous.ALL;
   private volatile String etcdKeyspace = "";
   private volatile PeerPortRisk peerPortRisk = PeerPortRisk.NONE;
@@ -92,6 +93,19 @@ public final class AuthState {
   /** Call it before the first connection. */
   public void setRemoteAnonymous(RemoteAnonymous admitted) {
     remoteAnonymous = admitted;
+  }
+
+  /**
+   * Whether other clients may only monitor, and can't log in. The node's etcd endpoint then demands
+   * certificates, which its own port can't verify.
+   */
+  public boolean admitsOnlyMembers() {
+    return admitsOnlyMembers;
+  }
+
+  /** Call it before the first connection. */
+  public void setAdmitsOnlyMembers(boolean isSo) {
+    admitsOnlyMembers = isSo;
   }
 
   public UserSnapshot known() {

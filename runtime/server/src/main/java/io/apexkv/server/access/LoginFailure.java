@@ -8,6 +8,9 @@ public enum LoginFailure {
   WRONG("the token, or the name and password, are wrong"),
   NO_USERS("this cluster has no users and no passwords; connect without them"),
   IN_PLAIN_TEXT("a secret needs TLS, and this one has come in plain text; replace it"),
+  NO_CERTIFICATE(
+      "this member demands client certificates, so its peer port takes no password; use etcdctl,"
+          + " or give the members peer TLS and use a peer certificate"),
   TOO_EARLY(ErrorWord.sentence(ErrorCause.USERS_LOADING.message())),
   CROWDED("too many passwords wait to be checked; try again, or use a token");
 

@@ -2,14 +2,13 @@ package io.apexkv.server.access;
 
 import java.util.Locale;
 
-/** What etcd's authentication leaves unprotected at the peer port of an {@code as-etcd} member. */
+/** What etcd's authentication leaves unprotected at the port of a node with an etcd endpoint. */
 public enum PeerPortRisk {
-  /** The port has TLS, or authentication is disabled. */
+  /** The port is protected, or authentication is disabled. */
   NONE(""),
   BYPASS(
-      "etcd's authentication is enabled, but anonymous clients can still read and write everything"
-          + " at the peer port. To close it, run 'etcdctl auth enable' again. Only peer"
-          + " TLS stops a forged peer; see docs/reference/as-etcd.md"),
+      "an earlier release has enabled etcd's authentication, and left its keys open at the nodes'"
+          + " ports. To close them, run 'etcdctl auth enable' again; see docs/reference/etcd.md"),
   FORGED_PEER(
       "the peer port refuses anonymous clients, but without peer TLS whoever reaches it can pose as"
           + " a member, and read and write everything. Use https peer URLs, or a firewall; see"

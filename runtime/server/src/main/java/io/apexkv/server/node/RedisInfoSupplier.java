@@ -75,6 +75,7 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
         settings.keys().isSecret(),
         logins.known().isDefaultOff() ? isExposedWithoutDefault : isExposedWithDefault,
         settings.tls().authenticatesPeers(),
+        settings.tls().requiresAuthentication(),
         upSeconds,
         meters.clients(),
         bounds.connections(),

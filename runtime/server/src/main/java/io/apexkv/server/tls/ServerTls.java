@@ -319,7 +319,11 @@ public final class ServerTls {
       RemoteCaller caller, AuditEvent.EntryPoint entryPoint, @Nullable SSLSession session) {
     boolean isPrivate = session != null || caller.address().isLoopbackAddress();
     return new AuthContext.ConnectionInfo(
-        caller, entryPoint, isPrivate, requiresAuthentication() && caller.name().isEmpty());
+        caller,
+        entryPoint,
+        isPrivate,
+        requiresAuthentication() && caller.name().isEmpty(),
+        clients == TlsMode.REQUIRE && authenticatesPeers());
   }
 
   /** Identifies the caller at an address. An unverified certificate yields no name. */

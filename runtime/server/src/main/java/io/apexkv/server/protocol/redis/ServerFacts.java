@@ -62,6 +62,9 @@ final class ServerFacts {
                 fact("apexkv_cluster_key", node.hasClusterKey() ? "yes" : "no"),
                 fact("apexkv_exposed", node.isExposed() ? "yes" : "no"),
                 fact("apexkv_peer_tls", node.requiresPeerTls() ? "required" : "no"),
+                fact(
+                    "apexkv_client_certificates",
+                    node.requiresClientCertificates() ? "required" : "no"),
                 fact("apexkv_peer_port_risk", node.peerPortRisk().word()),
                 fact("apexkv_etcd_keyspace", node.etcdKeyspace()),
                 fact("apexkv_etcd_auth_keyspaces", users == null ? "" : etcdAuthKeyspaces(users)),

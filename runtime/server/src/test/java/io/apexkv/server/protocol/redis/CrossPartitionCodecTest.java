@@ -57,6 +57,7 @@ class CrossPartitionCodecTest {
         false,
         false,
         false,
+        false,
         0,
         0,
         0,

@@ -27,6 +27,7 @@ public final class ScriptedConnection implements Codec.Received, Codec.RequestSi
               RemoteCaller.at(InetAddress.getLoopbackAddress()),
               AuditEvent.EntryPoint.CLIENT,
               true,
+              false,
               false));
 
   /** Whole frames that wait for their answers. */
