@@ -18,6 +18,7 @@ import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.etcd.service.EtcdAuth;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.RoleRow;
@@ -67,6 +68,10 @@ class EndpointLoginTest {
   static void start() throws Exception {
     own = NodeWithEndpoint.plain(directory);
     likeEtcd = own.anotherEndpoint(new AuthSettings(false, 4, Duration.ZERO, true));
+    // An import whose root has no password needs another admin.
+    List<Secret> token = List.of(Secrets.ofToken(Secrets.newToken()));
+    change(
+        table -> table.with(table.newUser("anna").withRoles(List.of("admin")).withSecrets(token)));
     Role.Builder role = Role.newBuilder().setName(bytes("app"));
     for (String key : List.of("a", "b")) {
       role.addKeyPermissionBuilder()
@@ -197,7 +202,8 @@ class EndpointLoginTest {
       ApexRun.apex("import", file, servers, "--keyspace=" + keyspace).ended(0);
       return export;
     } finally {
-      NodeConnector.configure(_ -> NodeDialer.PLAIN);
+      NodeConnector.configure(_ -> NodeDialer.PLAIN.asMember());
+      change(table -> ClosedPort.follow(table, 0)); // the import has closed the node's port
     }
   }
 

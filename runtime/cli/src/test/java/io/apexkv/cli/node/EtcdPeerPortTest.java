@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.node.Deployment.Instance;
 import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.link.ClusterLink;
@@ -30,7 +32,7 @@ class EtcdPeerPortTest {
   @TempDir Path root;
 
   @Test
-  void anOldUserTableClosesItsPortWithOneCommandAndKeepsItsMembers() throws Exception {
+  void anOldUserTableClosesItsPortAndKeepsItsMembers() throws Exception {
     try (EtcdDeployment cluster = new EtcdDeployment(root)) {
       cluster.renew(1);
       Instance first = cluster.members.getFirst();
@@ -38,6 +40,7 @@ class EtcdPeerPortTest {
       cluster.put(first, "secret", "swordfish");
       cluster.call(first, "auth/user/add", "{'name':'root','password':'pw'}");
       cluster.call(first, "auth/user/grant", "{'user':'root','role':'root'}");
+      NodeConnector.configure(_ -> NodeDialer.PLAIN.asMember()); // until the next command
       try (ClusterLink link = ClusterLink.await(List.of(first.address), "etcd")) {
         // All that 'auth enable' of release 0.2.0 has stored.
         RoleRow enabled = new RoleRow(EtcdNames.authEnabled(link.keyspace()), List.of());
@@ -46,11 +49,7 @@ class EtcdPeerPortTest {
       Deployment.stop(cluster.members);
       cluster.start(first);
       cluster.logIn("root", "pw");
-      cluster.apex(GET).printed("swordfish");
-      Deployment.await(() -> cluster.apex("status").says("run 'etcdctl auth enable' again"));
-
-      cluster.call(first, "auth/enable", "{}");
-      cluster.apex(GET).said("may not read");
+      Deployment.await(() -> cluster.apex(GET).says("may not read"));
       Deployment.await(() -> cluster.apex("status").says("can pose as a member"));
       String file = root.resolve("backup").toString();
       cluster.apex("backup", file).ended(64);
