@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
       MapCommand.REFUSED_TEXT
     },
     footer = {
-      "  ./apex keyspace create carts --kind quorum --sloppy",
+      "  ./apex keyspace create carts --kind quorum",
       "  ./apex keyspace create seen --kind quorum --copies 3 --read 3 --write 1",
       "  ./apex keyspace create config --kind history"
     })
