@@ -57,6 +57,9 @@ public final class Joining {
       throws IOException {
     MapClient cluster = new MapClient(dialer, nodes, TIMEOUT);
     ClusterDescription told = cluster.describe();
+    ClusterId id = new ClusterId(told.clusterHigh(), told.clusterLow());
+    SecondClusterCheck.beforeJoin(
+        dialer, nodes, id, cluster.await("read the map", _ -> true), address);
     try (JoinFiles files = JoinFiles.begin(directory)) {
       long token = files.token();
       cluster.change(new MapChange.Join(address, labels.zone(), labels.virtualNodes(), token));
@@ -65,11 +68,7 @@ public final class Joining {
       requireSame(directory, row, address, labels);
       onAdded.accept(map, row.id());
       Superblock first =
-          Superblock.joined(
-                  new ClusterId(told.clusterHigh(), told.clusterLow()),
-                  row.id(),
-                  map.partitions().size())
-              .with(map.identity());
+          Superblock.joined(id, row.id(), map.partitions().size()).with(map.identity());
       files.finish(
           first,
           map.servers().stream()

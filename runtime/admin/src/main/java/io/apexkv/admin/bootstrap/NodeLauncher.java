@@ -96,6 +96,7 @@ public final class NodeLauncher {
     NodeSettings settings = entry.settings(resolved.node(), resolved.members());
     AddressAnnouncer announcer = new AddressAnnouncer(settings, config, resolved, hasMap);
     if (stored != null && stored.bootCounter() > 0 && stored.node() == settings.node()) {
+      SecondClusterCheck.beforeStart(settings, stored);
       CopyCheck check = new CopyCheck(settings, stored);
       check.run(announcer.ownAddresses(), announcer.isMoving() ? announcer.peers() : List.of());
       if (stored.voters().size() == 1) {

@@ -22,6 +22,8 @@
  *
  * <p>If all founders are empty, they would found a second cluster beside the servers that joined
  * the first. Those servers keep connecting, so a founder listens for them before it agrees ({@link
- * io.apexkv.admin.bootstrap.FounderPort}). This is only a precaution: they may be down too.
+ * io.apexkv.admin.bootstrap.FounderPort}). They may be down too, so a cluster only outgrows its
+ * founders if their options rule a founding out ({@link
+ * io.apexkv.admin.bootstrap.SecondClusterCheck}).
  */
 package io.apexkv.admin.bootstrap;

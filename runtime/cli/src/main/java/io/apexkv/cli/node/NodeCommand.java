@@ -460,10 +460,14 @@ public final class NodeCommand extends ApexCommand {
     private final ServerTls tls;
     private boolean hasJoined;
 
+    /** Computed before a joined directory changes the id. */
+    private final List<String> bootstrapPeers;
+
     Translation(NodeConfig config, ClusterKeys keys, ServerTls tls) {
       this.config = config;
       this.keys = keys;
       this.tls = tls;
+      bootstrapPeers = bootstrapPeers(config);
     }
 
     @Override
@@ -482,6 +486,7 @@ public final class NodeCommand extends ApexCommand {
       NodeSettings settings =
           NodeSettings.of(id, bind, port, members, directory())
               .withCluster(cluster)
+              .withBootstrapPeers(bootstrapPeers)
               .withTls(tls)
               .withPlainText(tlsOptions.allowsPlainText())
               .withOtherListeners(asEtcd == null ? List.of() : asEtcd.otherListeners);
@@ -494,6 +499,20 @@ public final class NodeCommand extends ApexCommand {
       }
       return recording.applyTo(options.applyTo(settings.withKeys(keys)));
     }
+  }
+
+  /** See {@link NodeSettings#bootstrapPeers}. In as-etcd, etcd's flags decide on a founding. */
+  private List<String> bootstrapPeers(NodeConfig config) {
+    Map<Integer, String> listed = new TreeMap<>(Map.of(node, bind + ":" + port));
+    peers.forEach(peer -> listed.put(peer.node(), peer.address()));
+    boolean mayFound =
+        bootstrap.isOn()
+            && cluster == null
+            && asEtcd == null
+            && config.has("--id")
+            && config.has("--port")
+            && (node == 1 || listed.size() > 1);
+    return mayFound ? List.copyOf(listed.values()) : List.of();
   }
 
   private Path directory() {

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.admin.MapClient;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.client.core.Address;
+import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.server.node.RunningNode;
+import io.apexkv.server.node.SuperblockPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,6 +100,9 @@ class BootstrapEndToEndTest {
     start(1, "--peers", first, "--zone", "cellar", "--cross-partition-transactions");
     await(1, "applied --cross-partition-transactions");
     await(1, "applied --zone cellar");
+    start(3, "--peers", first + ",node2:" + ports.get(2) + ":3");
+    assertRefusedWithoutPin(3);
+    start(1, "--peers", first, pin());
     // It lists itself, as in a container, and gets another id than the one in that entry.
     start(3, "--peers", first + ",node2:" + ports.get(2) + ":3", "--zone", "attic");
     await(3, "as server 2");
@@ -107,7 +112,9 @@ class BootstrapEndToEndTest {
     String advice = apex("server", "policy", "--copies", "3");
     assertTrue(advice.contains("--bootstrap"), advice);
 
-    Objects.requireNonNull(nodes.get(1)).kill();
+    start(1, "--peers", first);
+    assertRefusedWithoutPin(1);
+
     Files.move(data(1), temporary.resolve("lost1"));
     start(1, "--peers", first);
     await(1, "founds no new one");
@@ -144,6 +151,9 @@ class BootstrapEndToEndTest {
     start(1, "--peers", first);
     await(1, "formatted the directory");
     start(2, "--peers", first + ",node2:" + ports.get(1) + ":2");
+    assertRefusedWithoutPin(2);
+    start(1, "--peers", first, pin());
+    start(2, "--peers", first + ",node2:" + ports.get(1) + ":2");
     await(2, "peer connected with TLS");
 
     Objects.requireNonNull(nodes.get(1)).kill();
@@ -161,6 +171,20 @@ class BootstrapEndToEndTest {
     for (int id = 1; id <= 3; id++) {
       await(id, "applied --zone rack" + id);
     }
+  }
+
+  private ClusterId cluster() {
+    return SuperblockPaths.peek(data(1)).orElseThrow().cluster();
+  }
+
+  private String pin() {
+    return "--cluster=" + cluster();
+  }
+
+  private void assertRefusedWithoutPin(int id) throws Exception {
+    SpawnedNode node = Objects.requireNonNull(nodes.get(id));
+    assertEquals(64, node.awaitExit());
+    assertTrue(node.errors().contains(cluster().toString()), node.errors());
   }
 
   private ClusterMap mapWith(int server) {

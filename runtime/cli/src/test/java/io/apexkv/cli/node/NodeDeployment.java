@@ -4,6 +4,7 @@ import io.apexkv.admin.bootstrap.Bootstrap;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.client.core.Address;
 import io.apexkv.server.node.JoinFiles;
+import io.apexkv.server.node.SuperblockPaths;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +14,9 @@ import java.util.TreeMap;
 
 /** Processes of {@code apex node}. */
 final class NodeDeployment extends Deployment {
+
+  /** Whether nodes that have a directory start with {@code --cluster}. */
+  private boolean isPinned;
 
   NodeDeployment(Path root) {
     super(root, new Vocabulary("--port", "--peers has", "apex server replace"));
@@ -47,6 +51,9 @@ final class NodeDeployment extends Deployment {
                 "--port=" + Address.parse(instance.address).port(),
                 "--http=" + Address.parse(instance.http).port()));
     peers.forEach((peer, address) -> arguments.add("--peers=" + address + ":" + peer));
+    SuperblockPaths.peek(instance.directory)
+        .filter(_ -> isPinned)
+        .ifPresent(stored -> arguments.add("--cluster=" + stored.cluster()));
     if (Collections.frequency(members, instance) > 1) {
       arguments.add(arguments.getLast());
     }
@@ -70,18 +77,26 @@ final class NodeDeployment extends Deployment {
   }
 
   @Override
-  void admit(Instance instance) {
+  void admit(Instance instance) throws Exception {
     // A founder's successor keeps its options, and joins by itself. A release can't move it then.
     founders.replaceAll(one -> !isOld && one.address.equals(instance.address) ? instance : one);
     if (founders.contains(instance)) {
       return;
     }
-    ApexRun.apex(
+    isPinned = true;
+    List<String> format =
+        List.of(
             "format",
             "--join=" + members.getFirst().address,
             "--address=" + instance.address,
-            "" + instance.directory)
-        .ended(0);
+            "" + instance.directory);
+    ApexRun join = ApexRun.of(format);
+    if (join.exitCode() != 0) {
+      join.ended(64).complained("--cluster");
+      stop(members);
+      startAll(members);
+      ApexRun.of(format).ended(0);
+    }
   }
 
   @Override

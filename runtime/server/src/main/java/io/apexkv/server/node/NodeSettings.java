@@ -39,6 +39,8 @@ import java.util.function.Consumer;
  * @param audit hears who calls it
  * @param otherListeners further addresses that serve the same as the port
  * @param allowsPlainText whether anonymous callers and plain text may come from beyond loopback
+ * @param bootstrapPeers the founders with which an empty directory would found a new cluster, this
+ *     node included; empty if its options rule that out
  */
 public record NodeSettings(
     int node,
@@ -62,7 +64,8 @@ public record NodeSettings(
     MemtableFlushPolicy spilling,
     Audit audit,
     List<InetSocketAddress> otherListeners,
-    boolean allowsPlainText) {
+    boolean allowsPlainText,
+    List<String> bootstrapPeers) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -101,7 +104,8 @@ public record NodeSettings(
         MemtableFlushPolicy.ALWAYS,
         Audit.NONE,
         List.of(),
-        /* allowsPlainText= */ false);
+        /* allowsPlainText= */ false,
+        List.of());
   }
 
   /** Whether it listens only on loopback, and lists no member elsewhere. It resolves no name. */
@@ -189,6 +193,11 @@ public record NodeSettings(
     return but(copy -> copy.allowsPlainText = isAllowed);
   }
 
+  /** Returns a copy of these settings with the addresses of other bootstrap peers. */
+  public NodeSettings withBootstrapPeers(List<String> addresses) {
+    return but(copy -> copy.bootstrapPeers = addresses);
+  }
+
   private NodeSettings but(Consumer<Copy> change) {
     Copy copy = new Copy();
     change.accept(copy);
@@ -214,7 +223,8 @@ public record NodeSettings(
         copy.spilling,
         copy.audit,
         copy.otherListeners,
-        copy.allowsPlainText);
+        copy.allowsPlainText,
+        copy.bootstrapPeers);
   }
 
   /** The components that a {@code with} method can change. */
@@ -234,6 +244,7 @@ public record NodeSettings(
     Audit audit = audit();
     List<InetSocketAddress> otherListeners = otherListeners();
     boolean allowsPlainText = allowsPlainText();
+    List<String> bootstrapPeers = bootstrapPeers();
   }
 
   /** Where the node's own process reaches it. The advertised address may not work from there. */

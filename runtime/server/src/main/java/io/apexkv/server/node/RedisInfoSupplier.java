@@ -82,6 +82,7 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
         meters.memoryBytes(),
         settings.memoryBytes(),
         map.keyspaces().rows().stream().map(Keyspace::name).toList(),
+        settings.bootstrapPeers(),
         logins.etcdKeyspace(),
         logins.peerPortRisk());
   }

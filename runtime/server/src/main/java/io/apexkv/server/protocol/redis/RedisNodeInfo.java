@@ -16,6 +16,7 @@ import java.util.List;
  * @param hasClusterKey whether the node was started with a cluster key
  * @param isExposed whether unauthenticated clients on other machines could use the node
  * @param keyspaces the names of the quorum keyspaces
+ * @param bootstrapPeers the founders with which the node could found a new cluster
  * @param etcdKeyspace the keyspace of an {@code as-etcd} member; else empty
  */
 public record RedisNodeInfo(
@@ -37,6 +38,7 @@ public record RedisNodeInfo(
     long usedMemoryBytes,
     long memoryBytes,
     List<String> keyspaces,
+    List<String> bootstrapPeers,
     String etcdKeyspace,
     PeerPortRisk peerPortRisk) {
 
@@ -60,6 +62,7 @@ public record RedisNodeInfo(
           0,
           0,
           0,
+          List.of(),
           List.of(),
           "",
           PeerPortRisk.NONE);

@@ -66,6 +66,7 @@ final class ServerFacts {
                     "apexkv_client_certificates",
                     node.requiresClientCertificates() ? "required" : "no"),
                 fact("apexkv_peer_port_risk", node.peerPortRisk().word()),
+                fact("apexkv_bootstrap_peers", String.join(",", node.bootstrapPeers())),
                 fact("apexkv_etcd_keyspace", node.etcdKeyspace()),
                 fact("apexkv_etcd_auth_keyspaces", users == null ? "" : etcdAuthKeyspaces(users)),
                 fact("apexkv_partitions", port.placement.partitions()),

@@ -64,6 +64,7 @@ class CrossPartitionCodecTest {
         0,
         0,
         List.of(),
+        List.of(),
         "",
         PeerPortRisk.NONE);
   }
