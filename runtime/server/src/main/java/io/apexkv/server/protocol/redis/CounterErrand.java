@@ -33,17 +33,15 @@ final class CounterErrand implements Errand {
     }
   }
 
-  /** Whether a command, whose arity is valid, runs such a script with a key and a delta. */
+  /** Whether a command, whose arity is valid, runs a script that increments a key. */
   static boolean isFor(RedisCommand command, RedisWords words) {
-    if (!command.isScript()
-        || !KnownScript.hasOneKey(words)
-        || words.count() == KnownScript.KEY + 1) {
+    if (!command.isScript() || !KnownScript.hasOneKey(words)) {
       return false;
     }
     KnownScript script = KnownScript.find(command, words);
     return script == null
         ? COUNTS.matcher(words.text(1, KnownScript.MAX_BYTES)).find()
-        : script.isCounter();
+        : script.isCounter() && words.count() > KnownScript.KEY + 1;
   }
 
   @Override
