@@ -48,6 +48,14 @@ class RestoreGroupsTest {
     }
   }
 
+  @Test
+  void anOldBackupIsSaidToLackThePolicy() {
+    ApexRun.on(data(1), "restore", backup())
+        .ended(0)
+        .said("policy is unknown")
+        .said("server policy --cross-partition-transactions");
+  }
+
   private ApexRun restore(int node, String... options) {
     List<String> words = new ArrayList<>(List.of("restore", backup(), data(node).toString()));
     words.addAll(List.of("--json", "--cluster", "5eed", "--id", Integer.toString(node)));
