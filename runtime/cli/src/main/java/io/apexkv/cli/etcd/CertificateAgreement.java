@@ -24,11 +24,7 @@ final class CertificateAgreement {
    * @throws UserMistake if the endpoint must not serve
    */
   static void require(ClusterLink link, @Nullable EndpointTls tls) throws InterruptedException {
-    String info;
-    while ((info = AdminClient.of(link.lastResponder(), link.timeouts().request()).info())
-        .isEmpty()) {
-      Thread.sleep(ClusterLink.POLL_INTERVAL);
-    }
+    String info = awaitInfo(link);
     UserTable users = link.leaderStatus().users();
     if (users.hasEtcdAuth(link.keyspace())) {
       return;
@@ -48,6 +44,17 @@ final class CertificateAgreement {
           "the nodes demand client certificates, but this endpoint would admit clients without"
               + " one.",
           "Give --tls-cert, --tls-key and --tls-client-ca, or else --allow-plain-text.");
+    }
+  }
+
+  /** A node that has just started may refuse INFO, and that reply says nothing about its ports. */
+  private static String awaitInfo(ClusterLink link) throws InterruptedException {
+    while (true) {
+      String info = AdminClient.of(link.lastResponder(), link.timeouts().request()).info();
+      if (info.contains("redis_version:")) {
+        return info;
+      }
+      Thread.sleep(ClusterLink.POLL_INTERVAL);
     }
   }
 }

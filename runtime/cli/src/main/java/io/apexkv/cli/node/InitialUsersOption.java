@@ -40,7 +40,7 @@ final class InitialUsersOption {
           "--initial-users names certificates, but this node demands none.",
           "Give --tls-client-ca, without --client-tls prefer.");
     }
-    String problem = UserRules.problem(UserTable.OPEN, table());
+    String problem = UserRules.problem(UserTable.OPEN, addedTo(UserTable.OPEN));
     if (!problem.isEmpty()) {
       throw new UserMistake(
           "--initial-users is '" + String.join(",", users) + "': " + problem + ".",
@@ -48,10 +48,22 @@ final class InitialUsersOption {
     }
   }
 
-  private UserTable table() {
-    UserTable table = UserTable.OPEN.withDefaultOff();
+  /** Another founder may have been first, and a client may have added other users. */
+  UserTable appliedTo(UserTable last) {
+    boolean isDue =
+        last.isDefaultAdmin()
+            && users.stream().allMatch(user -> last.userNamed(nameOf(user)) == null);
+    return isDue ? addedTo(last) : last;
+  }
+
+  private static String nameOf(String user) {
+    return user.replaceFirst(":.*", "");
+  }
+
+  private UserTable addedTo(UserTable last) {
+    UserTable table = last.withDefaultOff();
     for (String user : users) {
-      String name = user.replaceFirst(":.*", "");
+      String name = nameOf(user);
       table =
           table.with(
               table
@@ -62,7 +74,7 @@ final class InitialUsersOption {
     return table;
   }
 
-  /** Each founder tries until the cluster has a user table. */
+  /** Each founder tries until the cluster has these users. */
   void applyInBackground(NodeSettings founder) {
     if (!users.isEmpty()) {
       Thread.ofPlatform().daemon().name("initial-users").start(() -> apply(founder));
@@ -72,9 +84,7 @@ final class InitialUsersOption {
   private void apply(NodeSettings founder) {
     while (true) {
       try {
-        var _ =
-            new UserClient(List.of(founder.localAddress()))
-                .change(last -> last.equals(UserTable.OPEN) ? table() : last);
+        var _ = new UserClient(List.of(founder.localAddress())).change(this::appliedTo);
         return;
       } catch (UserMistake notYet) {
         LOG.warn("--initial-users is not applied yet, and is retried: {}", notYet.getMessage());

@@ -290,14 +290,16 @@ final class CallerAuthorizer {
 
   /**
    * A token outranks a certificate. While authentication is disabled, only the cluster's own tokens
-   * count, and only if the default user is restricted. So an admin can always enable it.
+   * count, and only if the caller would not be an admin without one. So an admin can always enable
+   * it.
    */
   private static @Nullable UserRow userOf(
       EtcdUsers users, EtcdCaller caller, AuthSettings settings) {
     if (!caller.token().isEmpty()) {
       UserRow owner = ownerOf(Secrets.ofToken(caller.token()), users.table());
       boolean isOwn = owner != null && !EtcdNames.isStored(owner.name());
-      if (users.isEnabled() || (isOwn && !users.table().isDefaultAdmin())) {
+      if (users.isEnabled()
+          || (isOwn && (caller.needsLogin() || !users.table().isDefaultAdmin()))) {
         return owner;
       }
     }
