@@ -5,6 +5,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -28,11 +29,14 @@ public record RestoredPolicy(Policy policy, long version) {
 
   private static final byte[] KEY = "restored policy".getBytes(StandardCharsets.US_ASCII);
 
-  /** What a backup saves of a map. Three copies limit only a cluster with more servers. */
+  /**
+   * What a backup saves of a map. Up to three copies are a choice only in a cluster with more
+   * servers: one that shrinks lowers the number by itself.
+   */
   public static Policy savedOf(ClusterMap map) {
     Policy policy = map.policy().withoutObsoleteFlags();
-    boolean isDefault =
-        policy.copies() == Policy.DEFAULT_COPIES && map.servers().size() <= policy.copies();
+    long members = map.servers().stream().filter(ServerRow::isMember).count();
+    boolean isDefault = policy.copies() <= Policy.DEFAULT_COPIES && members <= policy.copies();
     return new Policy(
         isDefault ? DEFAULT_COPIES : policy.copies(), policy.deadAfterMillis(), 0, policy.flags());
   }

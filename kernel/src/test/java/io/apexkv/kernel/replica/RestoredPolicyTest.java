@@ -20,6 +20,11 @@ class RestoredPolicyTest {
   }
 
   @Test
+  void aClusterThatHasShrunkDoesNotLimitTheCopies() {
+    assertEquals(3, restored(founded(1).with(new Policy(1, 1000)), 3).copies());
+  }
+
+  @Test
   void theVotersOfTheOldServersAreDropped() {
     ClusterMap saved = founded(3).with(new Policy(2, 1000, 2, 1, List.of(2, 3)));
     assertEquals(new Policy(2, 1000).withCrossPartitionTransactions(), restored(saved, 3));

@@ -43,7 +43,6 @@ final class SnapshotLoad {
   /** Whether all was read, and is not what the header says. */
   private boolean isWrong;
 
-  /** What is wrong with the tables that it names; empty if nothing is. */
   private boolean lacksTable;
 
   /**

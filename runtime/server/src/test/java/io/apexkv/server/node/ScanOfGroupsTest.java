@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
+import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,14 +40,17 @@ class ScanOfGroupsTest {
   }
 
   @Test
-  void aScanMissesNoKeyOfAClusterThatWasMadeAnewWithOtherGroups(@TempDir Path directory)
+  void aScanMissesNoKeyOfAClusterThatWasRestoredWithOtherGroups(@TempDir Path directory)
       throws Exception {
     List<Member> members = RunningNode.members(1);
     List<String> keys = IntStream.range(10, 50).mapToObj(i -> "k" + i).toList();
     try (ApexClient old = ApexClient.connect(members.getFirst().address())) {
+      ClusterId id = RunningNode.CLUSTER;
       for (int groups : new int[] {1, 4, 2}) {
         Path data = directory.resolve("of-" + groups);
-        try (RunningNode _ = RunningNode.start(RunningNode.formatted(data, 1, members, groups));
+        id = new ClusterId(0, groups).restoredFrom(id);
+        DataDirectory.format(data, id, 1, groups);
+        try (RunningNode _ = RunningNode.start(RunningNode.settings(1, members, data));
             ApexClient writer = ApexClient.connect(members.getFirst().address())) {
           keys.forEach(key -> writer.put(key, key));
           assertEquals(keys, old.keys("k").toList(), groups + " groups");
