@@ -33,6 +33,7 @@ at() { ETCDCTL_ENDPOINTS=$(client_url "$1") etcdctl "${@:2}"; }
 names() { at "$1" member list | awk -F', ' '{print $3}' | sort | xargs; }
 id_of() { at "$1" member list | grep -F "$(peer_url "$2")" | cut -d, -f1; }
 await_member() { await listens_at "$1" && await at "$1" endpoint health; }
+await_learner() { await listens_at "$1" && await at "$1" endpoint status; }
 listens_at() { (: <"/dev/tcp/127.0.0.1$1/$first"); }
 leads() { [[ $(at "$1" endpoint status -w fields | grep -E '^"(MemberID|Leader)"' | cut -d: -f2 | uniq | wc -l) == 1 ]]; }
 hashes() { at "$1" endpoint hashkv --cluster | cut -d, -f2 | uniq -c | awk '{print $1}'; }
@@ -87,8 +88,10 @@ part_members() {
   at 1 member remove "$(id_of 1 3)" >/dev/null
   create two >/dev/null
   add_member 1 3 --learner
-  await_member 3
+  await_learner 3
+  refused 'not supported for learner' at 3 put colour green
   await at 1 member promote "$(id_of 1 3)"
+  await_member 3
   refused 'can only promote a learner' at 1 member promote "$(id_of 1 3)"
 
   echo "   [$SECONDS s] a running member removes itself, so the quorum needs the new member"
@@ -139,9 +142,9 @@ part_pair() {
   await_member 6
   at 6 put colour red >/dev/null
   add_member 6 7 --learner
-  await_member 7
+  await_learner 7
   add_member 6 8 --learner
-  await_member 8
+  await_learner 8
   sleep 3 # long enough for a vote
   kill -STOP "${pids[7]}" "${pids[8]}"
   at 6 put learners paused >/dev/null

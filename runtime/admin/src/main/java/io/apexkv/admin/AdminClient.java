@@ -87,11 +87,7 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
 
   /** What an {@code as-etcd} member reports of its peer port. */
   public PeerPortRisk peerPortRisk() {
-    return peerPortRiskIn(info());
-  }
-
-  /** The same from a reply of {@link #info}. */
-  public static PeerPortRisk peerPortRiskIn(String info) {
+    String info = info();
     return Stream.of(PeerPortRisk.values())
         .filter(risk -> info.contains("apexkv_peer_port_risk:" + risk.word()))
         .findAny()

@@ -214,12 +214,44 @@ class ExchangeEndToEndTest {
       assertLivesForADay(binaryKey);
 
       String password = Files.writeString(directory.resolve("password"), "other\n").toString();
-      apex("import", "redis://reader@" + redis.address(), "--password-file", password).ended(0);
+      String reader = "redis://reader@" + redis.address() + "/0";
+      apex("import", reader, "--password-file", password).ended(2).said("+info");
+      redis.run("ACL", "SETUSER", "reader", "+info");
+      apex("import", reader, "--password-file", password).ended(0);
       assertEquals("of database 0", client.get("r:zero").orElseThrow());
       run = apex("import", "redis://s3cr@t@" + redis.address()).ended(2);
       assertSays("database 2: it has 1504 keys", run.err());
       run = apex("import", "redis://:mistyped@" + redis.address()).ended(64);
       assertFalse(run.err().contains("mistyped"), run::err);
+    }
+  }
+
+  @Test
+  @Order(4)
+  void aReplicaIsImportedOnlyWhileItHearsFromItsMaster(@TempDir Path first, @TempDir Path second)
+      throws Exception {
+    try (SpawnedRedis master = SpawnedRedis.startOrSkip(first, "pw", "repl-diskless-sync no");
+        SpawnedRedis replica = SpawnedRedis.startOrSkip(second, "pw", "masterauth pw")) {
+      master.run("CONFIG", "SET", "repl-ping-replica-period", "1");
+      master.run("SET", "copied", "old");
+      replica.run("REPLICAOF", "127.0.0.1", master.address().replaceFirst(".*:", ""));
+      replica.awaitInfo("master_link_status:up");
+      String url = "redis://:pw@" + replica.address();
+      apex("import", url).ended(0);
+      assertEquals("old", client.get("copied").orElseThrow());
+
+      client.put("copied", "newer");
+      master.run("CONFIG", "SET", "repl-ping-replica-period", "1000000");
+      master.run("SET", "copied", "old"); // so that no ping is in flight afterwards
+      master.run("WAIT", "1", "0");
+      apex("import", url, "--timeout=5").ended(1).said("nothing from its master");
+      master.run("CONFIG", "SET", "requirepass", "rotated");
+      master.run("CLIENT", "KILL", "TYPE", "replica");
+      replica.awaitInfo("master_link_status:down");
+      apex("import", url).ended(1).said("--allow-stale");
+      assertEquals("newer", client.get("copied").orElseThrow());
+      apex("import", url, "--allow-stale").ended(0);
+      assertEquals("old", client.get("copied").orElseThrow());
     }
   }
 

@@ -69,6 +69,12 @@ final class SpawnedRedis implements AutoCloseable {
     assertFalse(reply.isError(), reply::text);
   }
 
+  void awaitInfo(String text) throws IOException, InterruptedException {
+    while (!link.ask("INFO").text().contains(text)) {
+      Thread.sleep(10);
+    }
+  }
+
   @Override
   public void close() throws IOException {
     try (link) {

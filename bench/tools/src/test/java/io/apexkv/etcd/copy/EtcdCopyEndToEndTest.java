@@ -285,6 +285,20 @@ class EtcdCopyEndToEndTest {
   }
 
   @Test
+  void anImportThatCannotCopyThePasswordsSucceedsOnlyIfAllowed() throws Exception {
+    etcdctl("user add app:secret");
+    load("whole").ended(0);
+    EtcdAuth auth = authOf("whole");
+    Path file = Files.createFile(place.resolve("lacking.db"));
+    HistoryCalls whole = new HistoryCalls(client::submit, find("whole").id());
+    EtcdCopier.writeSnapshot(whole, auth::withoutPasswords, file, () -> {});
+
+    apex("import", file.toString(), "--keyspace=lacking").ended(2).said("--allow-missing-users");
+    apex("import", file.toString(), "--keyspace=allowed", "--allow-missing-users").ended(0);
+    assertEquals(List.of("app"), authOf("allowed").lostPasswords());
+  }
+
+  @Test
   void aRestoreThatIsInterruptedAtAnyRequestStaysProtectedAndResumes() throws Exception {
     etcd.grant(7, 3000);
     etcd.put("leased", 200_000, 7);

@@ -9,7 +9,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.server.access.PeerPortRisk;
 import io.apexkv.server.log.NodeLogger;
 import io.apexkv.server.node.FoundingFile;
 import io.apexkv.server.node.JoinFiles;
@@ -188,14 +187,14 @@ public final class Bootstrap {
   }
 
   /**
-   * A closed peer port takes only the members that 'etcdctl member add' has announced. So a node
-   * stays anonymous unless it knows that the port is open.
+   * A cluster of as-etcd takes only the members that 'etcdctl member add' has announced. So a node
+   * stays anonymous unless it knows that the cluster is of another kind.
    */
   private NodeDialer unannouncedDialer(String server) throws StartRefused {
     String info = new AdminClient(dialer, server, PeerState.PATIENCE).info();
-    if (AdminClient.peerPortRiskIn(info) == PeerPortRisk.FORGED_PEER) {
+    if (info.lines().anyMatch(line -> line.matches("apexkv_etcd_keyspace:.+"))) {
       throw new StartRefused(
-          "the cluster at " + server + " has authentication, so it adds its members.",
+          "the directory is empty, and the cluster at " + server + " takes only added members.",
           "Run 'etcdctl member add', and start as-etcd with --initial-cluster-state existing.");
     }
     return info.contains("apexkv_") ? dialer : dialer.as("", "");

@@ -14,9 +14,7 @@ final class EtcdAuthFlags {
 
   private EtcdAuthFlags() {}
 
-  /**
-   * As in etcd, a value below the minimum means the default. Without its flag, no token expires.
-   */
+  /** As in etcd, a value below the minimum means the default. */
   static AuthSettings of(EtcdFlags flags) {
     if (!flags.get("auth-token", "simple").equals("simple")) {
       throw new UserMistake(
@@ -29,8 +27,7 @@ final class EtcdAuthFlags {
     return new AuthSettings(
         /* isStrict= */ false,
         cost < MIN_COST ? Secrets.BCRYPT_COST : (int) cost,
-        Duration.ofSeconds(
-            seconds == 0 && flags.isSet("auth-token-ttl") ? DEFAULT_TTL_SECONDS : seconds),
+        Duration.ofSeconds(seconds == 0 ? DEFAULT_TTL_SECONDS : seconds),
         flags.isSet("client-cert-auth"));
   }
 

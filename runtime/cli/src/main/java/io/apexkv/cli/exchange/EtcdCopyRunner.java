@@ -26,15 +26,17 @@ final class EtcdCopyRunner {
 
   static final String DEFAULT_KEYSPACE = "etcd";
 
-  private static final int SOURCE_CHANGED = 2;
+  private static final int INCOMPLETE = 2;
   private static final Duration INFO_TIMEOUT = Duration.ofSeconds(5);
 
   private final long beganNanos = System.nanoTime();
   private final Screen screen;
   private final boolean json;
   private final String keyspace;
+  private final boolean allowsMissingUsers;
 
-  EtcdCopyRunner(Screen screen, boolean json, String keyspace) {
+  EtcdCopyRunner(Screen screen, boolean json, String keyspace, boolean allowsMissingUsers) {
+    this.allowsMissingUsers = allowsMissingUsers;
     this.screen = screen;
     this.json = json;
     this.keyspace = keyspace;
@@ -78,7 +80,7 @@ final class EtcdCopyRunner {
         copied,
         new Facts().add("imported", copied.keys()).add("leftOut", 0).add("finished", true),
         "imported",
-        "The keyspace " + keyspace + " was read back, and equals etcd at that revision.",
+        "The keyspace " + keyspace + " was read back, and its keys equal etcd's at that revision.",
         "run 'apex keyspace drop " + keyspace + "', and import again.");
   }
 
@@ -155,6 +157,13 @@ final class EtcdCopyRunner {
       EtcdCopier.Copied copied, Facts facts, String verb, String note, String remedy) {
     byte[] changed = copied.changedKey();
     copied.warnings().forEach(warning -> Paragraph.warn(screen.err(), warning));
+    boolean lacksUsers = copied.lacksUsers() && !allowsMissingUsers;
+    if (lacksUsers) {
+      Paragraph.warn(
+          screen.err(),
+          "The copy is incomplete. To copy the users too, use the login or a snapshot of root. To"
+              + " accept such a copy, add --allow-missing-users.");
+    }
     if (json) {
       facts.add("keyspace", keyspace).add("revision", copied.revision());
       facts.add("leases", copied.leases()).add("sourceChanged", changed != null);
@@ -180,6 +189,6 @@ final class EtcdCopyRunner {
         Paragraph.forErrors(warning).forEach(screen.err()::println);
       }
     }
-    return changed == null ? ExitCodes.OK : SOURCE_CHANGED;
+    return changed == null && !lacksUsers ? ExitCodes.OK : INCOMPLETE;
   }
 }

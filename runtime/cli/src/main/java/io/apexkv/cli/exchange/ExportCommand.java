@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:The export is complete.",
       "1:The export failed. No file was made; standard output lacks the end line.",
-      "2:The export finished, but skipped a history keyspace or may lack writes; see"
+      "2:The export finished, but skipped a history keyspace or may lack writes or users; see"
           + " its warnings.",
       "3:No node is reachable.",
       ExitCodes.WRONG_USE_TEXT
@@ -91,6 +91,11 @@ public final class ExportCommand extends ApexCommand {
           "Writes one revision of a history keyspace, by default 'etcd', as a file for 'etcdutl"
               + " snapshot restore', with etcd's users. Keys keep their revisions and leases.")
   private boolean isForEtcd;
+
+  @Option(
+      names = "--allow-missing-users",
+      description = "With --etcd-snapshot, exits with 0 even if the file lacks users or passwords.")
+  private boolean allowsMissingUsers;
 
   @Option(
       names = "--data-dir",
@@ -191,7 +196,7 @@ public final class ExportCommand extends ApexCommand {
     }
     String keyspace = chosen.isEmpty() ? EtcdCopyRunner.DEFAULT_KEYSPACE : chosen.getFirst();
     try (ClusterConnection access = cluster.connect(dir)) {
-      return new EtcdCopyRunner(screen, json, keyspace).save(access, file);
+      return new EtcdCopyRunner(screen, json, keyspace, allowsMissingUsers).save(access, file);
     }
   }
 

@@ -91,6 +91,16 @@ public final class ImportCommand extends ApexCommand {
   private @Nullable Path passwordFile;
 
   @Option(
+      names = "--allow-stale",
+      description = "Reads a Redis replica even if it is cut off from its master.")
+  private boolean allowsStale;
+
+  @Option(
+      names = "--allow-missing-users",
+      description = "Exits with 0 even if etcd's users or passwords can't be copied.")
+  private boolean allowsMissingUsers;
+
+  @Option(
       names = "--json",
       description = "Writes a JSON object for each skipped record, and a summary object.")
   private boolean json;
@@ -155,7 +165,10 @@ public final class ImportCommand extends ApexCommand {
     boolean isNamed = spec.commandLine().getParseResult().hasMatchedOption("--keyspace");
     try (ClusterConnection access = cluster.connect(dir)) {
       return new EtcdCopyRunner(
-              Screen.of(spec), json, isNamed ? keyspace : EtcdCopyRunner.DEFAULT_KEYSPACE)
+              Screen.of(spec),
+              json,
+              isNamed ? keyspace : EtcdCopyRunner.DEFAULT_KEYSPACE,
+              allowsMissingUsers)
           .load(source, access);
     }
   }
@@ -163,7 +176,7 @@ public final class ImportCommand extends ApexCommand {
   private ImportSource open(Screen screen) throws IOException {
     if (from != null && from.contains("://")) {
       RedisUrl url = RedisUrl.parse(from, passwordFile, System.getenv("REDISCLI_AUTH"));
-      return RedisSource.open(url, redisTls, keyspace, cluster.timeout());
+      return RedisSource.open(url, redisTls, keyspace, cluster.timeout(), allowsStale);
     }
     if (from == null && screen.canAsk()) {
       throw new UserMistake(

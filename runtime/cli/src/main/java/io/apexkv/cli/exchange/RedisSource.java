@@ -35,10 +35,15 @@ final class RedisSource implements ImportSource {
   private final RedisUrl url;
   private final RedisConnection link;
   private final String keyspace;
+  private final Duration timeout;
+  private final boolean allowsStale;
   private long scanned;
   private long keys;
 
-  private RedisSource(RedisUrl url, RedisConnection link, String keyspace) {
+  private RedisSource(
+      RedisUrl url, RedisConnection link, String keyspace, Duration timeout, boolean allowsStale) {
+    this.timeout = timeout;
+    this.allowsStale = allowsStale;
     this.url = url;
     this.link = link;
     this.keyspace = keyspace;
@@ -49,7 +54,8 @@ final class RedisSource implements ImportSource {
    *
    * @throws UserMistake if any of that fails
    */
-  static RedisSource open(RedisUrl url, RedisTlsOptions tls, String keyspace, Duration timeout) {
+  static RedisSource open(
+      RedisUrl url, RedisTlsOptions tls, String keyspace, Duration timeout, boolean allowsStale) {
     try {
       RedisConnection link = RedisConnection.connect(url, tls, timeout);
       try {
@@ -58,7 +64,7 @@ final class RedisSource implements ImportSource {
         link.close();
         throw failed;
       }
-      return new RedisSource(url, link, keyspace);
+      return new RedisSource(url, link, keyspace, timeout, allowsStale);
     } catch (IOException failed) {
       String reason =
           failed instanceof UnknownHostException ? "the host is unknown" : failed.getMessage();
@@ -111,7 +117,13 @@ final class RedisSource implements ImportSource {
   @Override
   public void read(Receiver receiver) throws IOException {
     try {
-      survey(receiver);
+      RedisReply info = link.ask("INFO");
+      RedisReplication before = new RedisReplication(info.text());
+      boolean needsMaster = before.isReplica() && !allowsStale;
+      if (needsMaster) {
+        before.awaitMaster(link, timeout);
+      }
+      survey(needsMaster ? link.ask("INFO") : info, receiver);
       String cursor = "0";
       do {
         RedisReply page = link.ask("SCAN", cursor, "COUNT", PAGE_KEYS);
@@ -121,16 +133,22 @@ final class RedisSource implements ImportSource {
         cursor = link.read(SHORT_REPLY_BYTES).text();
         fetch(strings(readKeys(receiver), receiver), receiver);
       } while (!cursor.equals("0"));
+      if (needsMaster && !RedisReplication.of(link).follows(before)) {
+        String problem = "this replica has lost its master meanwhile; import from the master";
+        receiver.skipped(new SkippedItem(Cause.CUT_OFF, "", null, problem));
+      }
     } catch (IOException failed) {
       throw new IOException("can't read Redis at " + url + ": " + failed.getMessage(), failed);
     }
   }
 
   /** Reports the databases and cluster nodes that a SCAN of this database does not cover. */
-  private void survey(Receiver receiver) throws IOException {
-    RedisReply info = link.ask("INFO");
+  private void survey(RedisReply info, Receiver receiver) {
     if (info.isError()) {
-      receiver.note("Redis refuses INFO, so other databases and cluster nodes are not noticed");
+      String problem =
+          "Redis refuses INFO, so it may be a stale replica, or have more keys in other databases"
+              + " or nodes; give its user +info";
+      receiver.skipped(new SkippedItem(Cause.UNREAD, "", null, problem));
       return;
     }
     if (info.text().contains("cluster_enabled:1")) {

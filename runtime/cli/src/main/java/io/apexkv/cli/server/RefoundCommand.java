@@ -14,6 +14,8 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.users.UserRow;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Configuration.Row;
@@ -186,6 +188,8 @@ public final class RefoundCommand extends RecoveryCommand {
                 + howToAddServer());
     result.addAll(salvaged.sentences());
     result.addAll(risks);
+    UserTable users = new UserClient(now.addresses()).newest().table();
+    result.add(RefoundRisks.remainingUsers(users));
     if (stuck.getLast().group() != ClusterMap.GROUP) {
       result.addAll(tornTransactionWarning(map));
     }
@@ -197,7 +201,7 @@ public final class RefoundCommand extends RecoveryCommand {
     if (!emptied.isEmpty()) {
       result.add("Now EMPTY: " + Amounts.numbered("partition", emptied) + ".");
     }
-    say(facts(stuck, map), result);
+    say(facts(stuck, map).add("users", users.users().stream().map(UserRow::name).toList()), result);
   }
 
   boolean hasRefounded() {

@@ -1,8 +1,11 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.console.shell.Printable;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.users.UserTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** What {@code refound} may lose besides the writes of Raft partitions. */
 final class RefoundRisks {
@@ -41,5 +44,21 @@ final class RefoundRisks {
       }
     }
     return sentences;
+  }
+
+  /** The survivors can't know of a lost removal, so the operator must look for it. */
+  static String remainingUsers(UserTable table) {
+    String users =
+        table.users().stream()
+            .map(
+                user ->
+                    "%s (%s)"
+                        .formatted(
+                            user.name(),
+                            user.roles().isEmpty() ? "no role" : String.join(", ", user.roles())))
+            .collect(Collectors.joining(", "));
+    return "These users remain: "
+        + Printable.of(users)
+        + ". Repeat any removal, revocation or change of password that is lost.";
   }
 }

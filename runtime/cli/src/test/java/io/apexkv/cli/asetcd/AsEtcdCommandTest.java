@@ -10,6 +10,7 @@ import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.service.AuthSettings;
 import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.server.access.Secrets;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
@@ -182,9 +183,9 @@ class AsEtcdCommandTest {
   }
 
   @Test
-  void tokensExpireOnlyIfTheirFlagIsGiven() {
+  void tokensExpireAsInEtcd() {
     assertEquals(
-        AuthSettings.LIKE_ETCD,
+        new AuthSettings(false, Secrets.BCRYPT_COST, Duration.ofMinutes(5), true),
         EtcdAuthFlags.of(
             new EtcdFlags(
                 List.of("--auth-token=simple", "--bcrypt-cost=0", "--client-cert-auth"),

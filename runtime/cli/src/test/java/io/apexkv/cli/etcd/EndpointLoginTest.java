@@ -152,7 +152,7 @@ class EndpointLoginTest {
         table ->
             table.with(table.newUser(name).withSecrets(List.of(Secrets.ofPassword("older", 1)))));
     try {
-      copy("whole").complained("not on etcd: idle");
+      copy("whole", 0).complained("not on etcd: idle");
     } finally {
       change(table -> table.without(Objects.requireNonNull(table.userNamed(name))));
     }
@@ -179,7 +179,7 @@ class EndpointLoginTest {
                         .newUser("reader")
                         .withRoles(List.of("reader"))
                         .withSecrets(List.of(Secrets.ofToken(token)))));
-    copy("closed", "--token-file=" + Files.writeString(directory.resolve("token"), token))
+    copy("closed", 2, "--token-file=" + Files.writeString(directory.resolve("token"), token))
         .complained("root as the only user");
     try (ClusterLink link = ClusterLink.await(List.of(own.address), "closed")) {
       EtcdAuth auth = EtcdAuth.of(link.leaderStatus().users(), link.keyspace());
@@ -188,8 +188,8 @@ class EndpointLoginTest {
     }
   }
 
-  /** Exports the keyspace, and imports it under another name. Returns the export's run. */
-  private static ApexRun copy(String keyspace, String... login) {
+  /** Makes an incomplete export, and imports it under another name. Returns the export's run. */
+  private static ApexRun copy(String keyspace, int exitCodeOfImport, String... login) {
     String file = directory.resolve(keyspace + ".db").toString();
     String servers = "--servers=" + own.address;
     try {
@@ -198,8 +198,8 @@ class EndpointLoginTest {
                   Stream.concat(
                           Stream.of("export", "--etcd-snapshot", file, servers), Stream.of(login))
                       .toArray(String[]::new))
-              .ended(0);
-      ApexRun.apex("import", file, servers, "--keyspace=" + keyspace).ended(0);
+              .ended(2);
+      ApexRun.apex("import", file, servers, "--keyspace=" + keyspace).ended(exitCodeOfImport);
       return export;
     } finally {
       NodeConnector.configure(_ -> NodeDialer.PLAIN.asMember());
@@ -278,6 +278,21 @@ class EndpointLoginTest {
           AuthGrpc.getUserChangePasswordMethod(),
           AuthUserChangePasswordRequest.newBuilder().setName("one").setPassword("new").build());
       assertEquals(root.put("a", ""), kept.next().getEvents(0).getKv().getModRevision());
+    }
+  }
+
+  @Test
+  void aSnapshotThatWouldLackThePasswordsIsRefused() throws Exception {
+    try (RawEtcd root = logIn(likeEtcd, "root", "pw")) {
+      assertEquals("200", post(root, "add", "{'name':'saver','password':'pw'}"));
+      RawEtcd.post(likeEtcd.url() + "/v3/auth/role/add", "{\"name\":\"saver\"}", root.token);
+      String grant = "{'name':'saver','perm':{'permType':2,'key':'AA==','range_end':'AA=='}}";
+      RawEtcd.post(likeEtcd.url() + "/v3/auth/role/grant", grant.replace('\'', '"'), root.token);
+      assertEquals("200", post(root, "grant", "{'user':'saver','role':'saver'}"));
+    }
+    try (RawEtcd saver = logIn(likeEtcd, "saver", "pw")) {
+      String answer = RawEtcd.post(likeEtcd.url() + "/v3/maintenance/snapshot", "{}", saver.token);
+      assertTrue(answer.matches("(?s)403 .*as root.*"), answer.substring(0, 3));
     }
   }
 }

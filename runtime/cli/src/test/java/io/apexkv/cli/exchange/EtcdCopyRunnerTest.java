@@ -42,7 +42,7 @@ class EtcdCopyRunnerTest {
 
   private final PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
   private final EtcdCopyRunner runner =
-      new EtcdCopyRunner(new Screen(nowhere, nowhere, false, false), false, "etcd");
+      new EtcdCopyRunner(new Screen(nowhere, nowhere, false, false), false, "etcd", false);
 
   private RunningNode node;
   private ClusterConnection access;

@@ -57,7 +57,9 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     apex("refound").said("Partition 1 keeps the log of server 1").said("a removed user may return");
     apex("refound", "--accept-loss").said("nothing was changed");
     apex("refound", "--lost", "2", "--accept-loss").said("nothing was changed");
-    apex("refound", "--lost", "2,3", "--accept-loss").said("Every group has a leader again");
+    apex("refound", "--lost", "2,3", "--accept-loss")
+        .said("Every group has a leader again")
+        .said("These users remain: default (admin).");
     apex("cli", "GET", "k").said("kept");
   }
 

@@ -258,4 +258,39 @@ class EtcdMemberStartTest {
     withoutList.start();
     withoutList.await("/v3/kv/range", KEY, "kvs");
   }
+
+  @Test
+  void aLearnerServesOnlyAfterItsPromotionAndARemovedMemberMustBeAddedAgain() throws Exception {
+    EtcdProcess a = new EtcdProcess("a");
+    EtcdProcess b = new EtcdProcess("b");
+    a.start(a);
+    a.await("/v3/kv/put", KEY, "200 ");
+    String added =
+        HttpText.of(
+            a.client + "/v3/cluster/member/add",
+            "{\"isLearner\":true,\"peerURLs\":[\"" + b.peer + "\"]}");
+    String id = added.replaceFirst("(?s).*\"member\":\\{(\"ID\":\"\\d+\").*", "{$1}");
+    b.state = "existing";
+    SpawnedNode learner = b.start(a, b);
+    b.await("/v3/kv/range", "{\"key\":\"aw==\",\"serializable\":true}", "kvs");
+    b.await("/v3/maintenance/status", "{}", "\"isLearner\":true");
+    for (String path : List.of("kv/range", "kv/put", "kv/txn", "cluster/member/list")) {
+      String answer = HttpText.of(b.client + "/v3/" + path, KEY);
+      assertTrue(answer.matches("(?s)412 .*rpc not supported for learner.*"), answer);
+    }
+    assertTrue(HttpText.of(b.client + "/readyz", "").startsWith("503 "));
+    a.await("/v3/cluster/member/promote", id, "200 ");
+    b.await("/v3/kv/put", KEY, "200 ");
+    b.await("/readyz", "", "200 ");
+
+    a.await("/v3/cluster/member/remove", id, "200 ");
+    assertEquals(7, learner.awaitExit());
+    Files.move(b.data, directory.resolve("removed"));
+    b.state = "new";
+    SpawnedNode returning = b.start(a, b);
+    Deployment.await(() -> !returning.isAlive() || returning.output().contains("joined cluster"));
+    assertFalse(returning.isAlive(), returning.output());
+    assertEquals(64, returning.awaitExit());
+    assertTrue(returning.errors().replaceAll("\\s+", " ").contains("etcdctl member add"));
+  }
 }

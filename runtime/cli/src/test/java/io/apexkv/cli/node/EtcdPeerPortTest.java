@@ -11,11 +11,16 @@ import io.apexkv.cli.users.UserClient;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.kernel.users.Secret;
+import io.apexkv.kernel.users.UserRow;
+import io.apexkv.server.access.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +39,7 @@ class EtcdPeerPortTest {
   @Test
   void anOldUserTableClosesItsPortAndKeepsItsMembers() throws Exception {
     try (EtcdDeployment cluster = new EtcdDeployment(root)) {
+      String token = Secrets.newToken();
       cluster.renew(1);
       Instance first = cluster.members.getFirst();
       cluster.start(first);
@@ -44,7 +50,13 @@ class EtcdPeerPortTest {
       try (ClusterLink link = ClusterLink.await(List.of(first.address), "etcd")) {
         // All that 'auth enable' of release 0.2.0 has stored.
         RoleRow enabled = new RoleRow(EtcdNames.authEnabled(link.keyspace()), List.of());
-        new UserClient(List.of(first.address)).change(table -> table.with(enabled));
+        UserClient users = new UserClient(List.of(first.address));
+        UserRow owner =
+            Objects.requireNonNull(
+                users.newest().table().userNamed(EtcdNames.root(link.keyspace())));
+        List<Secret> secrets = new ArrayList<>(owner.secrets());
+        secrets.add(Secrets.ofToken(token)); // a command reads a password only from its variable
+        users.change(table -> table.with(enabled).with(owner.withSecrets(secrets)));
       }
       Deployment.stop(cluster.members);
       cluster.start(first);
@@ -55,7 +67,7 @@ class EtcdPeerPortTest {
       cluster.apex("backup", file).ended(64);
       cluster.apex("keyspace", "drop", "etcd", "--yes").ended(64);
       cluster.apex("user", "add", "eve", "--role=admin").ended(64);
-      String login = "--token-file=" + Files.writeString(root.resolve("token"), cluster.token);
+      String login = "--token-file=" + Files.writeString(root.resolve("token"), token);
       cluster.apex("backup", file, login).ended(0);
       cluster.apex("user", "revoke", "default", "admin", login).said("must keep its permissions");
 

@@ -11,8 +11,10 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.DirectoryCopies;
 import io.apexkv.cli.users.UserClient;
+import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Address;
 import io.apexkv.console.shell.Subprocess;
+import io.apexkv.etcd.copy.EtcdCopier;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.EtcdNames;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -356,14 +359,18 @@ class EtcdRunbookTest {
     a.ctl("role grant-permission all readwrite  --prefix");
     enableAuth(a);
     assertTrue(hasHashes(save(a, ROOT)));
-    Path closed = save(a, APP);
-    assertFalse(hasHashes(closed));
+    assertNotEquals(0, a.tryCtl(APP + "snapshot save " + root.resolve("refused.db")).exitCode());
+    Path closed = Files.createFile(root.resolve("closed.db"));
+    NodeConnector.configure(_ -> NodeDialer.PLAIN.as("root", "top"));
+    try (ApexClient client = NodeConnector.client(List.of(a.peerAddress)).build()) {
+      EtcdCopier.save(client::submit, Optional::empty, _ -> true, "etcd", closed, (_, _, _) -> {});
+    }
     a.close();
 
     a.restore(closed, all);
     a.start(List.of());
     a.awaitLog("serves the keyspace");
-    assertTrue(a.log().contains("can't log in with them: app, root"), a.log());
+    assertTrue(a.log().contains("can't log in with them: root"), a.log());
     a.tryCtl(GET + "k").said("user name is empty");
     a.tryCtl(ROOT + GET + "k").said("authentication failed");
     a.close();

@@ -29,10 +29,16 @@ public final class EtcdCopier {
    *
    * @param changedKey the first key that the source has changed after the revision, or null. The
    *     end of a lease does not count, because the copy's lease ends too
-   * @param warnings about users or passwords that were not copied
+   * @param warnings about users or passwords
+   * @param lacksUsers whether the source may have users or passwords that the copy lacks
    */
   public record Copied(
-      long revision, long keys, long leases, byte @Nullable [] changedKey, List<String> warnings) {}
+      long revision,
+      long keys,
+      long leases,
+      byte @Nullable [] changedKey,
+      List<String> warnings,
+      boolean lacksUsers) {}
 
   /** Where an import writes. */
   public record Target(HistorySender cluster, UserWriter users, String keyspace) {}
@@ -142,7 +148,8 @@ public final class EtcdCopier {
           copied.keys,
           copied.leases,
           source.firstChangeAfter(copied.revision),
-          copied.warnings);
+          copied.warnings,
+          copied.lacksUsers);
     } catch (BlockingKeyspace.CallFailed failed) {
       throw new UserMistake(
           ExitCodes.FAILED,

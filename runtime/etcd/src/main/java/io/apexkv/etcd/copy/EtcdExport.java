@@ -46,8 +46,14 @@ record EtcdExport(BlockingKeyspace source, EtcdCopier.CopyProgress progress) {
       }
       snapshot.write(
           status.revision() + (lastChanges == null ? 1 : 0), leaseSeconds, auth, progress);
+      List<String> warnings = warnings(auth);
       return new EtcdCopier.Copied(
-          status.revision(), status.keys(), leaseSeconds.size(), null, warnings(auth));
+          status.revision(),
+          status.keys(),
+          leaseSeconds.size(),
+          null,
+          warnings,
+          !warnings.isEmpty());
     }
   }
 

@@ -114,7 +114,12 @@ final class EtcdImport {
 
   private EtcdCopier.Copied copied(EtcdSource.Head head, byte @Nullable [] changedKey) {
     return new EtcdCopier.Copied(
-        head.revision(), sent.keys(), leases.size(), changedKey, users.warnings());
+        head.revision(),
+        sent.keys(),
+        leases.size(),
+        changedKey,
+        users.warnings(),
+        users.isIncomplete());
   }
 
   private @Nullable HistoryName find() throws BlockingKeyspace.CallFailed {
@@ -152,7 +157,7 @@ final class EtcdImport {
 
   private void fill(HistoryCalls target, EtcdSource.Head head) throws IOException {
     progress.show("copying users", 0, 0);
-    users.copy(source.auth(), target.keyspace(), this::requireUnfinished);
+    users.copy(source, target.keyspace(), this::requireUnfinished);
     progress.show("copying leases", 0, 0);
     for (long lease : source.leases()) {
       grant(target, lease);

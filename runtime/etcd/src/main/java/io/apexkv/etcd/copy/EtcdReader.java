@@ -134,7 +134,7 @@ final class EtcdReader implements EtcdSource, AutoCloseable {
 
   /** Only a snapshot has the password hashes, and only root gets them. */
   @Override
-  public EtcdAuth auth() throws IOException {
+  public @Nullable EtcdAuth auth() throws IOException {
     try {
       if (call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
                   .getUsersCount()
@@ -157,7 +157,12 @@ final class EtcdReader implements EtcdSource, AutoCloseable {
         throw failed;
       }
     }
-    return isAuthDisabled() ? EtcdAuth.NONE : UserImport.CLOSED;
+    return isAuthDisabled() ? null : UserImport.CLOSED;
+  }
+
+  @Override
+  public boolean mayHideUsers() {
+    return true;
   }
 
   private @Nullable EtcdAuth authOfSnapshot() throws IOException {

@@ -25,6 +25,11 @@ interface EtcdSource {
   @Nullable
   EtcdAuth auth() throws IOException;
 
+  /** Whether the source may have users although {@link #auth} is null. A file has no others. */
+  default boolean mayHideUsers() {
+    return false;
+  }
+
   List<Long> leases();
 
   /** A lease's granted TTL; 0 if the lease no longer exists. */

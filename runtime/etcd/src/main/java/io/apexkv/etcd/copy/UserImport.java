@@ -5,7 +5,6 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.etcd.service.EtcdAuth;
-import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.User;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +32,7 @@ final class UserImport {
 
   private final EtcdCopier.UserWriter writer;
   private final List<String> warnings = new ArrayList<>();
+  private boolean hasNothingToCopy;
 
   UserImport(EtcdCopier.UserWriter writer) {
     this.writer = writer;
@@ -42,15 +42,27 @@ final class UserImport {
     return List.copyOf(warnings);
   }
 
-  /**
-   * @param auth null if the source does not say whether it has users
-   */
-  void copy(@Nullable EtcdAuth auth, int keyspace, Precondition precondition) throws IOException {
+  /** Whether the source may have users or passwords that were not copied. */
+  boolean isIncomplete() {
+    return !warnings.isEmpty() && !hasNothingToCopy;
+  }
+
+  void copy(EtcdSource source, int keyspace, Precondition precondition) throws IOException {
+    EtcdAuth auth = source.auth();
     if (auth == null) {
+      hasNothingToCopy = !source.mayHideUsers();
       warnings.add(
-          "The snapshot has no record of users, as in version 0.2.0, so authentication is disabled."
-              + " If the source had users, add them again, and run 'etcdctl auth enable'.");
+          hasNothingToCopy
+              ? "The snapshot has no record of users, as in version 0.2.0, so authentication is"
+                  + " disabled. If the source had users, add them again, and run 'etcdctl auth"
+                  + " enable'."
+              : "The source refuses to show its users. As there, authentication is disabled.");
       return;
+    }
+    if (auth.equals(CLOSED)) {
+      warnings.add(
+          "etcd's users and roles were not copied, because only root may read them. Authentication"
+              + " stays enabled, with root as the only user.");
     }
     if (auth.equals(EtcdAuth.NONE)) {
       return;

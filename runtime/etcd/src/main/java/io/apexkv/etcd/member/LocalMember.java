@@ -74,6 +74,7 @@ public final class LocalMember implements AutoCloseable {
   private volatile ClusterDescription description;
   private volatile List<Alarm> alarms = List.of();
   private volatile long freeBytes;
+  private volatile boolean awaitsPromotion;
 
   private LocalMember(ClusterLink link, Settings settings) throws IOException {
     this.settings = settings;
@@ -103,6 +104,7 @@ public final class LocalMember implements AutoCloseable {
             .ofServer(settings.server)
             .orElseThrow(() -> new IOException("the map lacks this server"))
             .id();
+    awaitsPromotion = hasState(table, ClusterMember.State.LEARNER);
   }
 
   /**
@@ -190,6 +192,18 @@ public final class LocalMember implements AutoCloseable {
   /** The free space of this node's disk at the last poll. */
   public long freeBytes() {
     return freeBytes;
+  }
+
+  /** Whether this member was added as a learner, and is not promoted. Cheap for a voter. */
+  public boolean awaitsPromotion() {
+    if (awaitsPromotion && hasState(table(), ClusterMember.State.VOTER)) {
+      awaitsPromotion = false;
+    }
+    return awaitsPromotion;
+  }
+
+  private boolean hasState(MemberTable table, ClusterMember.State state) {
+    return table.ofServer(settings.server).filter(own -> own.state() == state).isPresent();
   }
 
   public boolean isLearner() {

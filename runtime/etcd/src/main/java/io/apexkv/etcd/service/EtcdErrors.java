@@ -28,6 +28,7 @@ final class EtcdErrors {
   static final Status NO_MEMBER = error(Status.NOT_FOUND, "member not found");
   static final Status NO_LEASE = error(Status.NOT_FOUND, "requested lease not found");
   static final Status LEASE_EXISTS = error(Status.FAILED_PRECONDITION, "lease already exists");
+  static final Status LEARNER = error(Status.FAILED_PRECONDITION, "rpc not supported for learner");
   static final Status REPLY_TOO_LARGE =
       Status.RESOURCE_EXHAUSTED.withDescription(
           "apexkv: the call needs over "

@@ -11,6 +11,7 @@ import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.lock.LockGrpc;
@@ -197,6 +198,7 @@ public final class EtcdServices {
         List.of("Watch", "MemberList").contains(name)
             || (served.serializableReads != null
                 && List.of("Range", "RangeStream", "Txn", "Status", "Snapshot").contains(name));
+    boolean isForLearners = List.of("Range", "Status", "Snapshot").contains(name);
     Consumer<CallerAuthorizer> authorize =
         switch (name) {
           case "Authenticate" -> _ -> {};
@@ -207,10 +209,12 @@ public final class EtcdServices {
     Opener<Q, R> admitting =
         call -> {
           meter.accept(call);
+          requireVoterUnless(isForLearners);
           call.admit(outlastsOutages);
           authorize.accept(call.authorizer());
           Consumer<Q> handler = opener.apply(call);
           return request -> {
+            requireVoterUnless(!(request instanceof RangeRequest range) || range.getSerializable());
             boolean mayBeStale =
                 request instanceof TxnRequest txn
                     ? WriteService.isSerializable(txn)
@@ -228,6 +232,12 @@ public final class EtcdServices {
         };
     methods.put(method.getFullMethodName(), method);
     openers.put(method, admitting);
+  }
+
+  private void requireVoterUnless(boolean isForLearners) {
+    EtcdErrors.require(
+        isForLearners || served.local == null || !served.local.awaitsPromotion(),
+        EtcdErrors.LEARNER);
   }
 
   /** Adds a method that is answered in any state of the endpoint. */

@@ -25,7 +25,7 @@ public enum HealthCheck {
 
   /** Whether a member that fails this check still serves calls, unlike in etcd. */
   public boolean isAdvisory() {
-    return this == DATA_CORRUPTION || this == NON_LEARNER;
+    return this == DATA_CORRUPTION;
   }
 
   /** etcd's name. */

@@ -27,7 +27,8 @@ record HealthService(ServiceContext served) {
   }
 
   private Int32Value status() {
-    return Int32Value.of(passes(HealthCheck.LINEARIZABLE_READ) ? SERVING : NOT_SERVING);
+    boolean serves = passes(HealthCheck.LINEARIZABLE_READ) && passes(HealthCheck.NON_LEARNER);
+    return Int32Value.of(serves ? SERVING : NOT_SERVING);
   }
 
   void list(Empty request, EtcdCall<Empty> call) {
@@ -66,7 +67,7 @@ record HealthService(ServiceContext served) {
       case FREE_SPACE -> local == null || !local.alarms().contains(Alarm.NOSPACE);
       case SERIALIZABLE_READ -> true;
       case LINEARIZABLE_READ -> served.rejection(true) == null;
-      case NON_LEARNER -> local == null || !local.isLearner();
+      case NON_LEARNER -> local == null || !local.awaitsPromotion();
     };
   }
 }

@@ -10,6 +10,7 @@ import io.apexkv.kernel.users.Permission;
 import io.etcd.jetcd.api.SnapshotRequest;
 import io.etcd.jetcd.api.SnapshotResponse;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -29,6 +30,10 @@ import org.slf4j.LoggerFactory;
 final class SnapshotService {
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
+  private static final Status NEEDS_HASHES =
+      Status.PERMISSION_DENIED.withDescription(
+          "apexkv: a snapshot has the users' password hashes; save it as root, or with the"
+              + " permission 'backup'");
   private static final int CHUNK_BYTES = 256 << 10;
 
   /** A client that reads nothing for this long is aborted, to free the file. */
@@ -82,7 +87,8 @@ final class SnapshotService {
 
     private EtcdAuth users() {
       EtcdAuth all = EtcdAuth.of(link.leaderStatus().users(), keyspace.keyspace());
-      return hasHashes ? all : all.withoutPasswords();
+      EtcdErrors.require(hasHashes || all.equals(all.withoutPasswords()), NEEDS_HASHES);
+      return all;
     }
 
     void cancel() {
@@ -145,7 +151,10 @@ final class SnapshotService {
     private void fail(Exception failed) {
       LOG.warn("a snapshot has failed: {}", failed.toString());
       Status status =
-          Status.ABORTED.withDescription("apexkv: the snapshot has failed: " + failed.getMessage());
+          failed instanceof StatusRuntimeException refusal
+              ? refusal.getStatus()
+              : Status.ABORTED.withDescription(
+                  "apexkv: the snapshot has failed: " + failed.getMessage());
       call.later(() -> call.end(status));
     }
 
