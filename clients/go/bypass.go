@@ -28,7 +28,7 @@ func (c *cluster) bypass(ctx context.Context, to *node, main *connection) *conne
 
 // serveBypass is the life of a bypass. It takes no part in roll calls, and its failure says nothing about the node.
 func (c *cluster) serveBypass(to *node, main, n *connection) {
-	go n.run(&to.name, c.tls, c.login)
+	go n.run(&to.name, &c.settings)
 	var d Description
 	if a, _ := n.ask(main.life, cmdDescribe, flagDirect, nil, c.attemptTimeout); a != nil && d.decode(a) && c.admits(&d) {
 		close(n.ready)

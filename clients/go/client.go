@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -28,6 +29,8 @@ type settings struct {
 	attemptTimeout time.Duration
 	tls            *tls.Config // nil for plain text
 	login          fields      // what each connection begins with; may be empty
+
+	allowsPlainText bool
 }
 
 // An Option changes a setting of New.
@@ -61,6 +64,9 @@ func New(addresses string, options ...Option) (*Client, error) {
 		if timeout < time.Millisecond {
 			return nil, invalid("a timeout is at least 1 ms, not %v", timeout)
 		}
+	}
+	if s.isLoopbackOnly() && !slices.ContainsFunc(seeds, s.mayBeLoopback) {
+		return nil, invalid("%v", errBeyondLoopback)
 	}
 	return &Client{cluster: newCluster(seeds, s)}, nil
 }

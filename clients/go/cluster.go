@@ -173,7 +173,7 @@ func (c *cluster) groupOf(id clusterID, number uint64) *group {
 
 // serve is the life of a connection: it connects, asks who is there, and lets the node rest after the end.
 func (c *cluster) serve(to *node, n *connection) {
-	go n.run(&to.name, c.tls, c.login)
+	go n.run(&to.name, &c.settings)
 	var d Description
 	if a, _ := n.ask(c.life, cmdDescribe, flagDirect, nil, c.attemptTimeout); a == nil {
 		n.fail(ErrClosed) // unless it has failed already

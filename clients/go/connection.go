@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"container/list"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -59,15 +58,15 @@ func newConnection(address string) *connection {
 }
 
 // run connects, and sends and receives until the connection fails.
-func (n *connection) run(name *hostName, config *tls.Config, login fields) {
-	socket, err := name.dial(n.life, new(net.Dialer), n.address)
+func (n *connection) run(name *hostName, s *settings) {
+	socket, err := name.dial(n.life, s.dialer(), n.address)
 	if err != nil {
 		n.fail(err)
 		return
 	}
-	stream := secured(socket, n.address, config)
+	stream := secured(socket, n.address, s.tls)
 	go func() { n.fail(n.read(stream)) }()
-	go func() { n.fail(n.write(stream, login)) }()
+	go func() { n.fail(n.write(stream, s.login)) }()
 	<-n.life.Done()
 	socket.Close()
 }

@@ -277,14 +277,16 @@ function seedsOf(addresses, port) {
 }
 
 function settingsOf(options) {
-  const given = check.options(options, ...Object.keys(DEFAULT_SETTINGS), 'tls', 'token', 'user', 'password');
+  const security = ['tls', 'token', 'user', 'password', 'allowPlainText'];
+  const given = check.options(options, ...Object.keys(DEFAULT_SETTINGS), ...security);
   const times = Object.fromEntries(
     Object.entries(DEFAULT_SETTINGS).map(([name, millis]) => [
       name,
       check.number(given[name] ?? millis, name, 'more than 0 and finite', (n) => n > 0 && n < Infinity),
     ]),
   );
-  return { ...times, tls: tlsSourceOf(given.tls), login: loginOf(given) };
+  const [tls, login] = [tlsSourceOf(given.tls), loginOf(given)];
+  return { ...times, tls, login, isLoopbackOnly: login !== null && tls === null && given.allowPlainText !== true };
 }
 
 /**

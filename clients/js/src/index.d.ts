@@ -33,11 +33,13 @@ export interface ClientOptions {
    * invalid options, the last valid ones stay in use.
    */
   tls?: boolean | ConnectionOptions | (() => ConnectionOptions);
-  /** Logs in with it. Nodes take a secret only with TLS, or on loopback. */
+  /** Logs in with it. Without `tls`, the client then connects only to loopback addresses. */
   token?: string;
   /** Logs in with `password` instead. A node needs about a second to check that for the first time. */
   user?: string;
   password?: string;
+  /** Sends the secret without TLS also beyond loopback, as to a proxy that adds TLS. */
+  allowPlainText?: boolean;
 }
 
 /**

@@ -159,6 +159,21 @@ class ArgumentsTest(unittest.TestCase):
         with self.assertRaisesRegex(FailedError, "TIMEOUT.*127.0.0.1:1.*refused"):
             self.client.get("k")
 
+    def test_a_secret_needs_tls_or_a_seed_on_loopback(self) -> None:
+        with self.assertRaisesRegex(ValueError, "allow_plain_text"):
+            ApexClient("192.0.2.1:7001", user="u", password="p")
+        ApexClient("192.0.2.1:7001", token="t", allow_plain_text=True).close()
+        ApexClient("192.0.2.1:7001,localhost:1", token="t").close()
+
+    def test_a_secret_does_not_follow_a_name_beyond_loopback(self) -> None:
+        remote = socket.getaddrinfo("192.0.2.1", 7001, type=socket.SOCK_STREAM)
+        with (
+            ApexClient("localhost:1", token="t", timeout=1) as client,
+            mock.patch("socket.getaddrinfo", return_value=remote),
+            self.assertRaisesRegex(FailedError, "allow_plain_text"),
+        ):
+            client.get("k")
+
     def test_a_closed_client_refuses(self):
         self.client.close()
         self.client.close()

@@ -8,8 +8,9 @@ pub use short_forms::FOREVER;
 
 use crate::core::Event;
 use crate::era::Eras;
+use crate::error::require;
 use crate::handle::Handle;
-use crate::login::{Access, Login};
+use crate::login::{Access, Login, BEYOND_LOOPBACK};
 use crate::monitor::after;
 use crate::pending::pending;
 use crate::request::{check_address, Request, Target};
@@ -60,6 +61,7 @@ impl ApexClient {
     fn start(addresses: &str, access: Access) -> Result<ApexClient> {
         let seeds: Vec<String> = addresses.split(',').map(|seed| seed.trim().to_owned()).collect();
         seeds.iter().try_for_each(|seed| check_address(seed))?;
+        require(!seeds.iter().all(|seed| access.excludes(seed)), || BEYOND_LOOPBACK.into())?;
         let eras = Arc::new(Eras::new());
         let (core, wakers) = (Arc::new(Handle::start(seeds, access, Arc::clone(&eras))), Arc::default());
         Ok(ApexClient {

@@ -1,7 +1,7 @@
 //! Connections: one thread reads answers, another writes frames, so the core never waits for a socket.
 
 use crate::core::{Event, ATTEMPT_TIMEOUT};
-use crate::login::Access;
+use crate::login::{Access, BEYOND_LOOPBACK};
 use crate::wire::{self, Answer};
 use crate::Tls;
 use std::io::{self, BufReader, Read, Write};
@@ -77,7 +77,7 @@ pub fn open(connection: u64, address: &str, name: &HostName, access: Access, eve
 }
 
 fn serve(connection: u64, address: &str, name: &HostName, access: Access, events: &Sender<Event>) -> io::Result<()> {
-    let socket = connect(&name.find(|| Ok(address.to_socket_addrs()?.collect()))?)?;
+    let socket = connect(&name.find(|| Ok(address.to_socket_addrs()?.collect()))?, &access)?;
     socket.set_nodelay(true)?;
     socket.set_write_timeout(Some(ATTEMPT_TIMEOUT))?;
     let (input, mut output) = halves(&socket, address, access.tls)?;
@@ -113,9 +113,13 @@ fn halves(socket: &TcpStream, address: &str, tls: Option<Tls>) -> io::Result<(Bo
 }
 
 /// A name may have several addresses: the first that answers counts.
-fn connect(addresses: &[SocketAddr]) -> io::Result<TcpStream> {
+fn connect(addresses: &[SocketAddr], access: &Access) -> io::Result<TcpStream> {
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
     for each in addresses {
+        if !access.allows(each) {
+            last = io::Error::new(io::ErrorKind::PermissionDenied, BEYOND_LOOPBACK);
+            continue;
+        }
         match TcpStream::connect_timeout(each, CONNECT_TIMEOUT) {
             Ok(socket) => return Ok(socket),
             Err(e) => last = e,
@@ -139,6 +143,14 @@ fn write(mut output: impl Write, frames: &Receiver<Vec<u8>>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Login;
+
+    #[test]
+    fn a_secret_goes_to_no_learned_address_beyond_loopback() {
+        let access = Access { tls: None, login: Login::token("t") };
+        let error = connect(&[SocketAddr::from(([192, 0, 2, 1], 7001))], &access).unwrap_err();
+        assert_eq!(error.to_string(), BEYOND_LOOPBACK);
+    }
 
     #[test]
     fn a_look_up_that_fails_keeps_the_last_address() {

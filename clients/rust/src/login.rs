@@ -3,10 +3,17 @@
 use crate::wire::{self, Command, Payload};
 use crate::Tls;
 use std::fmt;
+use std::net::{SocketAddr, ToSocketAddrs};
 
-/// A secret of a user. Nodes take it only with TLS, or on loopback.
+pub const BEYOND_LOOPBACK: &str =
+    "a token or password is not sent without TLS beyond loopback; give a Tls, or accept the risk with allow_plain_text";
+
+/// A secret of a user. Without TLS, a client that has one connects only to loopback addresses.
 #[derive(Clone, Default)]
-pub struct Login(Vec<u8>);
+pub struct Login {
+    frame: Vec<u8>,
+    allows_plain_text: bool,
+}
 
 impl Login {
     /// Spaces around the token are ignored.
@@ -19,12 +26,19 @@ impl Login {
     #[must_use]
     pub fn password(user: &str, password: &str) -> Login {
         let payload = Payload::default().string(user.as_bytes()).string(password.as_bytes());
-        Login(wire::frame(Command::Auth, wire::FLAG_DIRECT, 0, &[&payload.0])) // with sequence 0, a success gets no answer
+        // With sequence 0, a success gets no answer.
+        Login { frame: wire::frame(Command::Auth, wire::FLAG_DIRECT, 0, &[&payload.0]), allows_plain_text: false }
+    }
+
+    /// Sends the secret without TLS also beyond loopback, as to a proxy that adds TLS.
+    #[must_use]
+    pub fn allow_plain_text(self) -> Login {
+        Login { allows_plain_text: true, ..self }
     }
 
     /// What each connection begins with; empty without a secret.
     pub(crate) fn frame(&self) -> &[u8] {
-        &self.0
+        &self.frame
     }
 }
 
@@ -39,4 +53,20 @@ impl fmt::Debug for Login {
 pub struct Access {
     pub tls: Option<Tls>,
     pub login: Login,
+}
+
+impl Access {
+    fn is_loopback_only(&self) -> bool {
+        self.tls.is_none() && !self.login.frame.is_empty() && !self.login.allows_plain_text
+    }
+
+    /// Whether a connection to this address keeps the secret private, or need not.
+    pub fn allows(&self, address: &SocketAddr) -> bool {
+        !self.is_loopback_only() || address.ip().to_canonical().is_loopback()
+    }
+
+    /// Whether it allows no address of a seed. False for a name that has no address yet.
+    pub fn excludes(&self, seed: &str) -> bool {
+        self.is_loopback_only() && seed.to_socket_addrs().is_ok_and(|mut found| !found.any(|each| self.allows(&each)))
+    }
 }

@@ -3,7 +3,7 @@
 mod common;
 
 use apexkv::{
-    ApexClient, Error, Lease, Lock, MergedScan, Pending, Scan, Transaction, Watch, WatchPosition, WatchRequest,
+    ApexClient, Error, Lease, Lock, Login, MergedScan, Pending, Scan, Transaction, Watch, WatchPosition, WatchRequest,
 };
 use std::future::Future;
 use std::net::TcpListener;
@@ -17,6 +17,14 @@ use std::time::Duration;
 
 fn without_a_cluster() -> ApexClient {
     ApexClient::connect("127.0.0.1:1").unwrap().with_timeout(Duration::from_millis(100))
+}
+
+#[test]
+fn a_secret_needs_tls_or_a_seed_on_loopback() {
+    let refused = ApexClient::connect_as("192.0.2.1:7001", None, Login::token("t")).err().unwrap();
+    assert!(refused.to_string().contains("allow_plain_text"), "{refused}");
+    assert!(ApexClient::connect_as("192.0.2.1:7001", None, Login::token("t").allow_plain_text()).is_ok());
+    assert!(ApexClient::connect_as("192.0.2.1:7001,localhost:1", None, Login::token("t")).is_ok());
 }
 
 #[test]

@@ -13,6 +13,7 @@ const { Answers } = require('./answers');
 const { Call } = require('./call');
 const { groupOf } = require('./placement');
 const requests = require('./requests');
+const { BEYOND_LOOPBACK } = require('./loopback');
 const { RollCall } = require('./roll-call');
 const { now, backoffMillis, Timer, onAbort } = require('./time');
 const { Topology } = require('./topology');
@@ -199,6 +200,7 @@ class Core {
 
   gone(link) {
     this.rollCall.down(link);
+    if (this.topology.isBeyondLoopback) this.refuseAll(`REFUSED: ${BEYOND_LOOPBACK}`);
   }
 
   down(link) {

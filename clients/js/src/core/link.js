@@ -3,6 +3,7 @@
 const net = require('node:net');
 const tls = require('node:tls');
 const { readDescription } = require('./description');
+const { BEYOND_LOOPBACK, connectToLoopback } = require('./loopback');
 const { lookupThatRemembers } = require('./names');
 const { now, backoffMillis, Timer } = require('./time');
 const { Command, Answer, Flag, MalformedFrame, ByteQueue, frame, takeFrame } = require('./wire');
@@ -41,6 +42,9 @@ class Link {
 
   /** Whether one of the right cluster has ever answered here. */
   hasAnswered = false;
+
+  /** Whether the last connection was not opened, because it would have exposed the secret. */
+  isBeyondLoopback = false;
 
   /** Connections that were lost since one was open. */
   failures = 0;
@@ -154,6 +158,7 @@ class Link {
     this.#socket.destroy();
     this.#reset();
     this.failures++;
+    this.isBeyondLoopback = reason === BEYOND_LOOPBACK;
     this.#refusals = /^REFUSED:/.test(reason) ? this.#refusals + 1 : 0;
     this.lockout = this.hasAnswered && this.#refusals >= REFUSALS_OF_LOCKOUT ? reason : null;
     const pause = this.#refusals ? REFUSED_BACKOFF_FACTOR * backoffMillis(this.#refusals) : backoffMillis(this.failures);
@@ -196,7 +201,7 @@ class Link {
     const target = { host, port, noDelay: true, lookup: this.#lookup };
     const socket = this.#settings.tls
       ? tls.connect({ servername: net.isIP(host) ? undefined : host, ...this.#settings.tls(), ...target }).setNoDelay()
-      : net.connect(target);
+      : (this.#settings.isLoopbackOnly ? connectToLoopback : net.connect)(target);
     socket.unref(); // requests, watches, leases and locks keep the process alive by their timers
     socket.once('connect', () => socket.unref()); // each further address of a name gets a new handle
     const received = new ByteQueue();

@@ -44,6 +44,11 @@ class Topology {
     return this.nodes.find((link) => link.lockout !== null)?.lockout ?? null;
   }
 
+  /** Whether the client has no cluster, and may connect to none of its seeds. */
+  get isBeyondLoopback() {
+    return this.cluster === null && this.#seeds.every((seed) => seed.isBeyondLoopback);
+  }
+
   linkTo(address) {
     if (!this.#links.has(address)) this.#links.set(address, this.#newLink(address));
     return this.#links.get(address);

@@ -11,7 +11,7 @@ import time
 from concurrent.futures import Future
 from typing import Any, AnyStr, Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence, TypeVar, Union
 
-from . import arguments, lock, scan, transaction, watch, wire
+from . import arguments, lock, loopback, scan, transaction, watch, wire
 from .arguments import Text
 from .era import Era
 from .keyspace import QuorumKeyspace
@@ -76,8 +76,9 @@ class ApexClient:
         tries again. Raise it, and ``timeout``, if a large value needs longer on a slow link.
     :param tls: connects with TLS only, for example ``ssl.create_default_context(cafile="ca.pem")``. A node's
         certificate must be for the host that was dialled.
-    :param token: logs in with it. Nodes take a secret only with TLS, or on loopback.
+    :param token: logs in with it. Without ``tls``, the client then connects only to loopback addresses.
     :param password: logs in as ``user`` instead. A node needs about a second to check it for the first time.
+    :param allow_plain_text: sends the secret without TLS also beyond loopback, as to a proxy that adds TLS
     """
 
     def __init__(
@@ -91,6 +92,7 @@ class ApexClient:
         token: Optional[str] = None,
         user: str = "",
         password: Optional[str] = None,
+        allow_plain_text: bool = False,
     ) -> None:
         if tls is not None and not isinstance(tls, ssl.SSLContext):
             raise TypeError("tls is a context like ssl.create_default_context(), not %r" % (tls,))
@@ -100,7 +102,13 @@ class ApexClient:
         seeds = [arguments.address(each, port) for each in addresses.split(",")]
         self._timeout = timeout
         login = arguments.login(token, user, password)
-        self._runner = Runner(seeds, Settings(timeout, min(attempt_timeout, timeout), tls=tls, login=lambda: login))
+        is_loopback_only = bool(login) and tls is None and allow_plain_text is not True
+        if is_loopback_only:
+            loopback.require_any(seeds)
+        settings = Settings(
+            timeout, min(attempt_timeout, timeout), tls=tls, login=lambda: login, is_loopback_only=is_loopback_only
+        )
+        self._runner = Runner(seeds, settings)
         self._read_from = ReadFrom.LEADER
         self._fences: List[Transaction] = []
 

@@ -11,7 +11,7 @@ import time
 from collections import Counter, deque
 from typing import Any, Callable, Deque, Dict, List, Optional
 
-from . import wire
+from . import loopback, wire
 from .core import Core
 from .era import Era
 from .names import Names
@@ -31,6 +31,7 @@ class Loop:
         self._connect_timeout = min(settings.attempt_timeout, 3600)  # a socket takes no infinite one
         self._tls = settings.tls
         self._login = settings.login()
+        self._is_loopback_only = settings.is_loopback_only
         self._selector = selectors.DefaultSelector()
         self._tasks: Deque[Callable[[], None]] = deque()
         self._wakes, self._woken = socket.socketpair()
@@ -131,7 +132,8 @@ class Loop:
 
     def _open(self, connection: int, address: str, turn: int) -> None:
         try:
-            opened = _connect(self._names.find(address), turn, self._connect_timeout)
+            found = self._names.find(address)
+            opened = _connect(loopback.only(found) if self._is_loopback_only else found, turn, self._connect_timeout)
             if self._tls is not None:
                 opened = self._tls.wrap_socket(opened, server_hostname=address.rpartition(":")[0].strip("[]"))
         except (OSError, ValueError) as e:

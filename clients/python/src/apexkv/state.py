@@ -33,6 +33,7 @@ class Settings(NamedTuple):
     pending_bytes: int = 64 << 20  # of their payloads; likewise
     tls: Optional[ssl.SSLContext] = None
     login: Callable[[], bytes] = bytes  # what each connection begins with; no repr shows its secret
+    is_loopback_only: bool = False  # no other machine may see the login
 
 
 class Transport(Protocol):

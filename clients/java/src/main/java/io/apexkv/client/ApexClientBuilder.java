@@ -2,6 +2,7 @@ package io.apexkv.client;
 
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.MemberLogin;
+import io.apexkv.client.credentials.Loopback;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.time.Duration;
@@ -19,6 +20,8 @@ public final class ApexClientBuilder {
   private @Nullable ClientTls tls;
   private AddressTranslator translator = Optional::of;
   private Supplier<byte[]> login = () -> new byte[0];
+  private boolean hasSecret;
+  private boolean allowsPlainText;
 
   ApexClientBuilder(String seeds) {
     settings = ClientSettings.of(split(seeds), ThreadLocalRandom.current().nextLong());
@@ -90,8 +93,8 @@ public final class ApexClientBuilder {
   }
 
   /**
-   * Logs in with a token. Spaces around it are ignored. Nodes take it only with TLS, or on
-   * loopback.
+   * Logs in with a token. Spaces around it are ignored. Without {@link #tls}, the client then
+   * connects only to loopback addresses.
    */
   public ApexClientBuilder token(String token) {
     return password("", token.strip());
@@ -103,6 +106,7 @@ public final class ApexClientBuilder {
   public ApexClientBuilder password(String user, String password) {
     byte[] frame = ClientFrame.login(user, password);
     login = () -> frame;
+    hasSecret = true;
     return this;
   }
 
@@ -118,6 +122,13 @@ public final class ApexClientBuilder {
         secret instanceof MemberLogin
             ? ClientFrame::memberAnnouncement
             : () -> ClientFrame.login(user, secret.get());
+    hasSecret = !(secret instanceof MemberLogin);
+    return this;
+  }
+
+  /** Sends the token or password without TLS also beyond loopback, as to a proxy that adds TLS. */
+  public ApexClientBuilder allowPlainText() {
+    allowsPlainText = true;
     return this;
   }
 
@@ -127,8 +138,24 @@ public final class ApexClientBuilder {
     return this;
   }
 
-  /** Starts a client. It connects when it has something to ask. */
+  /**
+   * Starts a client. It connects when it has something to ask.
+   *
+   * @throws IllegalArgumentException if it has a secret, but neither TLS nor a seed on loopback
+   */
   public ApexClient build() {
-    return new SocketClient(settings, tls, login, translator);
+    boolean isLoopbackOnly = hasSecret && tls == null && !allowsPlainText;
+    if (isLoopbackOnly && settings.seeds().stream().allMatch(this::isBeyondLoopback)) {
+      throw new IllegalArgumentException(SocketTransport.BEYOND_LOOPBACK);
+    }
+    return new SocketClient(settings, tls, isLoopbackOnly, login, translator);
+  }
+
+  private boolean isBeyondLoopback(String seed) {
+    try {
+      return translator.translate(seed).filter(Loopback::excludes).isPresent();
+    } catch (RuntimeException notYet) {
+      return false; // the connection reports it
+    }
   }
 }

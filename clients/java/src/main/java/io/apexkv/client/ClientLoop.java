@@ -89,6 +89,7 @@ final class ClientLoop implements SocketTransport.Events {
   ClientLoop(
       ClientSettings settings,
       @Nullable ClientTls tls,
+      boolean isLoopbackOnly,
       Supplier<byte[]> login,
       AddressTranslator translator) {
     this.login = login;
@@ -99,7 +100,9 @@ final class ClientLoop implements SocketTransport.Events {
       throw new UncheckedIOException("no selector can be opened", e);
     }
     transports =
-        () -> new SocketTransport(selector, this, translator, InetAddress::getAllByName, tls);
+        () ->
+            new SocketTransport(
+                selector, this, translator, InetAddress::getAllByName, tls, isLoopbackOnly);
     transport = transports.get();
     core = new ClientCore(settings, transport);
     watches = new WatchCore(settings, core);

@@ -31,11 +31,12 @@ final class SocketClient extends AbstractApexClient {
   SocketClient(
       ClientSettings settings,
       @Nullable ClientTls tls,
+      boolean isLoopbackOnly,
       Supplier<byte[]> login,
       AddressTranslator translator) {
     this(
         settings,
-        new ClientLoop(settings, tls, login, translator),
+        new ClientLoop(settings, tls, isLoopbackOnly, login, translator),
         new LongPollLimiter(pollMillis(settings)),
         null,
         ReadFrom.LEADER);

@@ -2,6 +2,7 @@ package io.apexkv.client;
 
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.Transport;
+import io.apexkv.client.credentials.Loopback;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -39,6 +40,9 @@ final class SocketTransport implements Transport {
     InetAddress[] allByName(String name) throws UnknownHostException;
   }
 
+  static final String BEYOND_LOOPBACK =
+      Loopback.ONLY + "; configure TLS, or accept the risk with allowPlainText";
+
   private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
   private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
 
@@ -47,6 +51,10 @@ final class SocketTransport implements Transport {
   private final AddressTranslator translator;
   private final Lookup lookup;
   private final @Nullable ClientTls tls;
+
+  /** Whether connections begin with a secret that no other machine may see. */
+  private final boolean isLoopbackOnly;
+
   private final LongMap<SocketConnection> connections = new LongMap<>();
 
   /** A connection that is being made: to the addresses of a host in turn, since any may be dead. */
@@ -82,12 +90,14 @@ final class SocketTransport implements Transport {
       Events events,
       AddressTranslator translator,
       Lookup lookup,
-      @Nullable ClientTls tls) {
+      @Nullable ClientTls tls,
+      boolean isLoopbackOnly) {
     this.selector = selector;
     this.events = events;
     this.translator = translator;
     this.lookup = lookup;
     this.tls = tls;
+    this.isLoopbackOnly = isLoopbackOnly;
   }
 
   /** Looking a name up may take seconds, so a thread of its own does it. */
@@ -178,6 +188,10 @@ final class SocketTransport implements Transport {
     while (dial.tried < dial.hosts.length) {
       InetAddress host = dial.hosts[(dial.first + dial.tried) % dial.hosts.length];
       dial.tried++;
+      if (isLoopbackOnly && !host.isLoopbackAddress()) {
+        trouble = BEYOND_LOOPBACK;
+        continue;
+      }
       try {
         InetSocketAddress address = new InetSocketAddress(host, dial.address.port());
         SSLEngine engine = tls == null ? null : tls.engine(dial.tlsHost, address.getPort());

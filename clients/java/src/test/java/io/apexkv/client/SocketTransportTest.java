@@ -1,6 +1,7 @@
 package io.apexkv.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,6 +36,10 @@ class SocketTransportTest implements SocketTransport.Events {
   SocketTransportTest() throws IOException {}
 
   private SocketTransport transport(String... hosts) {
+    return transport(false, hosts);
+  }
+
+  private SocketTransport transport(boolean isLoopbackOnly, String... hosts) {
     return new SocketTransport(
         selector,
         this,
@@ -50,7 +55,8 @@ class SocketTransportTest implements SocketTransport.Events {
           }
           return found;
         },
-        null);
+        null,
+        isLoopbackOnly);
   }
 
   private String whatHappens(SocketTransport transport) throws Exception {
@@ -77,6 +83,34 @@ class SocketTransportTest implements SocketTransport.Events {
   }
 
   @Test
+  void aSecretGoesOnlyToTheLoopbackAddressesOfAName() throws Exception {
+    SocketTransport transport = transport(true, "192.0.2.1");
+    transport.connect(1, address);
+    assertEquals("disconnected 1 " + SocketTransport.BEYOND_LOOPBACK, whatHappens(transport));
+    transport.connect(2, "192.0.2.2:7001");
+    assertEquals("disconnected 2 " + SocketTransport.BEYOND_LOOPBACK, whatHappens(transport));
+    transport = transport(true, "192.0.2.1", "127.0.0.1");
+    transport.connect(3, address);
+    assertEquals("connected 3", whatHappens(transport));
+    transport.close(3);
+  }
+
+  @Test
+  void aClientWithASecretNeedsTlsOrASeedOnLoopback() {
+    String remote = "192.0.2.1:7001";
+    assertThrows(IllegalArgumentException.class, ApexClient.builder(remote).token("t")::build);
+    assertThrows(
+        IllegalArgumentException.class, ApexClient.builder(remote).login("u", () -> "p")::build);
+    ApexClient.builder(remote).token("t").allowPlainText().build().close();
+    ApexClient.builder(remote + "," + "localhost:1").token("t").build().close();
+    ApexClient.builder(remote)
+        .token("t")
+        .addressTranslator(_ -> Optional.of("127.0.0.1:1"))
+        .build()
+        .close();
+  }
+
+  @Test
   void ifNoneDoesTheLastTroubleIsTold() throws Exception {
     SocketTransport transport = transport("127.0.0.3", "127.0.0.2");
     transport.connect(1, address);
@@ -100,7 +134,8 @@ class SocketTransportTest implements SocketTransport.Events {
               }
               return new InetAddress[] {node.getInetAddress()};
             },
-            null);
+            null,
+            false);
     for (int connection = 1; connection <= 3; connection++) {
       transport.connect(connection, address);
       assertEquals("connected " + connection, whatHappens(transport));

@@ -6,6 +6,7 @@ import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.MemberLogin;
+import io.apexkv.client.credentials.Loopback;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -33,6 +34,10 @@ public final class NodeDialer {
   /** The extra time that a node may need to verify a password for the first time. */
   private static final Duration PASSWORD_CHECK_TIMEOUT = Duration.ofSeconds(10);
 
+  /** The remedy for {@link Loopback#ONLY}. */
+  public static final String PLAIN_TEXT_REMEDY =
+      "Give --cacert or --tls, or accept the risk with --allow-plain-text";
+
   public static final NodeDialer PLAIN = new NodeDialer(null, null);
 
   private final @Nullable Supplier<SSLContext> context;
@@ -49,8 +54,10 @@ public final class NodeDialer {
   /** Whether only nodes that refuse plain text get TLS. Clients reach those through other nodes. */
   private final boolean prefersPlain;
 
+  private final boolean allowsPlainText;
+
   private NodeDialer(@Nullable Supplier<SSLContext> context, @Nullable String serverName) {
-    this(context, serverName, false, "", () -> "", Optional::of);
+    this(context, serverName, false, "", () -> "", Optional::of, /* allowsPlainText= */ false);
   }
 
   private NodeDialer(
@@ -59,7 +66,9 @@ public final class NodeDialer {
       boolean prefersPlain,
       String user,
       Supplier<String> secret,
-      AddressTranslator translator) {
+      AddressTranslator translator,
+      boolean allowsPlainText) {
+    this.allowsPlainText = allowsPlainText;
     this.prefersPlain = prefersPlain;
     this.translator = translator;
     this.user = user;
@@ -98,7 +107,8 @@ public final class NodeDialer {
                 node.peers() == TlsMode.PREFER,
                 "",
                 () -> "",
-                Optional::of)
+                Optional::of,
+                /* allowsPlainText= */ false)
             : node.outboundIdentity().map(NodeDialer::of).orElse(PLAIN);
     return node.authenticatesPeers() ? dialer : dialer.asMember();
   }
@@ -122,12 +132,35 @@ public final class NodeDialer {
 
   /** Like {@link #as(String, String)}, with the current secret for each new connection. */
   public NodeDialer as(String newUser, Supplier<String> newSecret) {
-    return new NodeDialer(context, serverName, prefersPlain, newUser, newSecret, translator);
+    return new NodeDialer(
+        context, serverName, prefersPlain, newUser, newSecret, translator, allowsPlainText);
   }
 
   /** Returns a copy whose sockets and clients connect to translated addresses. */
   public NodeDialer through(AddressTranslator newTranslator) {
-    return new NodeDialer(context, serverName, prefersPlain, user, secret, newTranslator);
+    return new NodeDialer(
+        context, serverName, prefersPlain, user, secret, newTranslator, allowsPlainText);
+  }
+
+  /** Returns a copy that sends its secret without TLS also beyond loopback. */
+  public NodeDialer allowingPlainText() {
+    return new NodeDialer(
+        context, serverName, prefersPlain, user, secret, translator, /* allowsPlainText= */ true);
+  }
+
+  /** Whether it connects only to loopback addresses, because it has a secret but no TLS. */
+  public boolean isLoopbackOnly() {
+    return (context == null || prefersPlain)
+        && !allowsPlainText
+        && !(secret instanceof MemberLogin)
+        && !secret.get().isEmpty();
+  }
+
+  /** Throws if a connection to this resolved address would expose the secret. */
+  public void requirePrivate(InetSocketAddress target) throws ConnectException {
+    if (!target.isUnresolved() && !target.getAddress().isLoopbackAddress() && isLoopbackOnly()) {
+      throw new ConnectException(Loopback.ONLY + ". " + PLAIN_TEXT_REMEDY);
+    }
   }
 
   /** The binary protocol's login frame, which gets no response. Empty without credentials. */
@@ -164,6 +197,9 @@ public final class NodeDialer {
     ApexClientBuilder builder =
         tls == null ? ApexClient.builder(seeds) : ApexClient.builder(seeds).tls(tls);
     builder.addressTranslator(translator);
+    if (allowsPlainText) {
+      builder.allowPlainText();
+    }
     return secret.get().isEmpty() ? builder : builder.login(user, secret);
   }
 
@@ -195,9 +231,11 @@ public final class NodeDialer {
             translator
                 .translate(address)
                 .orElseThrow(() -> new ConnectException("no route to this node")));
+    InetSocketAddress target = new InetSocketAddress(parsed.host(), parsed.port());
+    requirePrivate(target);
     Socket plain = new Socket();
     try {
-      plain.connect(new InetSocketAddress(parsed.host(), parsed.port()), (int) timeout.toMillis());
+      plain.connect(target, (int) timeout.toMillis());
       plain.setSoTimeout((int) timeout.toMillis());
       return tls == null ? plain : secure(tls.get(), plain, Address.parse(address));
     } catch (IOException failed) {

@@ -6,6 +6,10 @@ import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.tls.ClientTlsOptions;
 import io.apexkv.cli.tls.LoginOptions;
+import io.apexkv.cli.tls.PlainTextOption;
+import io.apexkv.client.core.Address;
+import io.apexkv.client.credentials.Loopback;
+import io.apexkv.console.command.UserMistake;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +33,7 @@ final class SecurityOptionInstaller {
       if (namesNodes && spec.findOption("--cacert") == null) { // an alias visits its command twice
         command.addMixin("access", new ClientTlsOptions());
         command.addMixin("login", new LoginOptions());
+        PlainTextOption.addTo(spec);
       }
       install(command);
     }
@@ -50,12 +55,28 @@ final class SecurityOptionInstaller {
         logins.map(some -> some.login(environment)).orElse(UnaryOperator.identity());
     UnaryOperator<NodeDialer> localLogin =
         logins.filter(LoginOptions::areGiven).isPresent() ? login : UnaryOperator.identity();
-    NodeDialer remote = login.apply(chosen);
+    NodeDialer remote =
+        login.apply(
+            PlainTextOption.isSet(command, environment) ? chosen.allowingPlainText() : chosen);
+    if (remote.isLoopbackOnly()) {
+      ADDRESS_OPTIONS.forEach(name -> requireLoopback(parsed.matchedOptionValue(name, List.of())));
+    }
     NodeConnector.configure(
         address ->
             areGiven || hasOwnNodes
                 ? remote
                 : local.dialer(address).map(localLogin).orElse(remote));
+  }
+
+  /** Fails at once if no node can be used. Each connection checks its own address too. */
+  private static void requireLoopback(List<?> addresses) {
+    if (!addresses.isEmpty()
+        && addresses.stream()
+            .map(String::valueOf)
+            .allMatch(address -> Address.problem(address) == null && Loopback.excludes(address))) {
+      throw new UserMistake(
+          addresses.getFirst() + ": " + Loopback.ONLY + ".", NodeDialer.PLAIN_TEXT_REMEDY + ".");
+    }
   }
 
   static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {

@@ -92,8 +92,15 @@ final class HttpAuthorizer {
     }
   }
 
-  /** A 401 challenge. A browser then prompts for credentials, and sends them with each request. */
+  /**
+   * A 401 challenge. A browser then prompts for credentials, and sends them with each request, so a
+   * connection that would expose them gets none.
+   */
   private HttpRefusal challenge(String message) {
+    if (!authContext.isPrivate()) {
+      return new HttpRefusal(
+          403, "REFUSED", "You are not let in: " + message + ". Use https:// to log in.");
+    }
     call.setHeader(
         "WWW-Authenticate", "Basic realm=\"ApexKV\", charset=\"UTF-8\", Bearer realm=\"ApexKV\"");
     return new HttpRefusal(

@@ -26,6 +26,10 @@ final class HttpRefusal extends Exception {
     this.word = word;
   }
 
+  int status() {
+    return status;
+  }
+
   /** The error for a request to the cluster that did not succeed. */
   static HttpRefusal of(Outcome outcome) {
     return switch (outcome) {

@@ -16,6 +16,7 @@ record ApexProperties(
     @Nullable Duration timeout,
     @DefaultValue("") String username,
     @Nullable String password,
+    boolean allowPlainText,
     @DefaultValue("10s") Duration lockTtl,
     @DefaultValue Embedded embedded) {
 
@@ -35,7 +36,7 @@ record ApexProperties(
       boolean crossPartitionTransactions) {}
 
   boolean customizesClient() {
-    return timeout != null || password != null;
+    return timeout != null || password != null || allowPlainText;
   }
 
   void customize(ApexClientBuilder client) {
@@ -44,6 +45,9 @@ record ApexProperties(
     }
     if (password != null) {
       client.password(username, password);
+    }
+    if (allowPlainText) {
+      client.allowPlainText();
     }
   }
 

@@ -12,6 +12,7 @@ import io.apexkv.client.FailedException;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.embedded.ApexNode;
 import io.apexkv.embedded.ApexNodeException;
+import io.apexkv.kernel.base.Nullable;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -117,6 +118,27 @@ class ApexAutoConfigurationTest {
               assertTrue(other.obtain("order").tryLock());
             });
     ApexNode.start(directory).close(); // the context has released the directory
+  }
+
+  @Test
+  void plainTextBeyondLoopbackNeedsItsProperty() {
+    ApplicationContextRunner client =
+        runner.withPropertyValues("apexkv.servers=192.0.2.1:7001", "apexkv.password=secret");
+    client.run(context -> assertCause("allowPlainText", context.getStartupFailure()));
+    client
+        .withPropertyValues("apexkv.allow-plain-text=true")
+        .run(context -> context.getBean(ApexClient.class));
+    ApplicationContextRunner node =
+        embedded()
+            .withPropertyValues(
+                "apexkv.embedded.address=192.0.2.1:7001", "apexkv.embedded.members=192.0.2.1:7001");
+    node.run(context -> assertCause("embedded.allow-plain-text", context.getStartupFailure()));
+    node.withPropertyValues("apexkv.embedded.allow-plain-text=true")
+        .run(context -> assertCause("not an address of this machine", context.getStartupFailure()));
+  }
+
+  private static void assertCause(String words, @Nullable Throwable failure) {
+    assertTrue(String.valueOf(failure).contains(words), () -> String.valueOf(failure));
   }
 
   @Test

@@ -79,6 +79,7 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
     InetSocketAddress address = target.address(index);
     NodeDialer dialer = target.dialer(address.getHostString() + ":" + address.getPort());
     ClientTls tls = dialer.tls();
+    dialer.requirePrivate(address);
     channel = connect(address);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     try {

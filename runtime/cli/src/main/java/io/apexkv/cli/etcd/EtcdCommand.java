@@ -11,6 +11,7 @@ import io.apexkv.cli.process.HeapTrimmer;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.tls.EndpointTlsOptions;
+import io.apexkv.cli.tls.PlainTextOption;
 import io.apexkv.client.core.Address;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ByteSize;
@@ -95,8 +96,11 @@ public final class EtcdCommand extends ApexCommand {
 
   @Option(
       names = "--allow-plain-text",
-      description = "Allows plain text and anonymous clients beyond loopback.")
-  private boolean allowsPlainText;
+      description =
+          "Allows plain text and anonymous clients beyond loopback, and a login to the nodes"
+              + " without TLS. Default: APEX_ALLOW_PLAIN_TEXT.")
+  @SuppressWarnings("UnusedVariable") // PlainTextOption reads it, since it may be a variable too
+  private boolean hasPlainTextOption;
 
   @Option(
       names = "--advertise",
@@ -171,7 +175,7 @@ public final class EtcdCommand extends ApexCommand {
 
   private EtcdEndpoint open(ClusterLink link, EtcdEndpoint.Settings settings)
       throws InterruptedException {
-    if (!allowsPlainText) {
+    if (!PlainTextOption.isSet(spec, System.getenv())) {
       CertificateAgreement.require(link, settings.tls());
     }
     return new EtcdEndpoint(link, settings);
@@ -210,6 +214,7 @@ public final class EtcdCommand extends ApexCommand {
           "Choose another name.");
     }
     requireUrls("--advertise", advertised);
+    boolean allowsPlainText = PlainTextOption.isSet(spec, System.getenv());
     EndpointTls tls = tlsOptions.open(allowsPlainText);
     if (memoryBytes < MIN_MEMORY_BYTES || memoryBytes > MAX_MEMORY_BYTES) {
       throw new UserMistake(
@@ -221,7 +226,7 @@ public final class EtcdCommand extends ApexCommand {
           "For more, give Java 8 times as much heap, for example APEX_JAVA_OPTS=-Xmx8g.");
     }
     return new EtcdEndpoint.Settings(
-        address(tls != null),
+        address(tls != null || allowsPlainText),
         tls,
         new EtcdServices.Settings(
             advertised,
@@ -257,13 +262,13 @@ public final class EtcdCommand extends ApexCommand {
     }
   }
 
-  private InetSocketAddress address(boolean hasTls) {
+  private InetSocketAddress address(boolean mayLeaveLoopback) {
     InetSocketAddress address = new InetSocketAddress(bind, port);
     if (address.isUnresolved()) {
       throw new UserMistake(
           "--bind is '" + bind + "', which is no known host.", "Give an address of this machine.");
     }
-    if (!hasTls && !allowsPlainText && !address.getAddress().isLoopbackAddress()) {
+    if (!mayLeaveLoopback && !address.getAddress().isLoopbackAddress()) {
       throw new UserMistake(
           "--bind is '" + bind + "', so other machines could use the keys without TLS.",
           "Give --tls-cert, --tls-key and --tls-client-ca, or else --allow-plain-text.");

@@ -1,6 +1,7 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.tls.PlainTextOption;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.PathConverter;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  ./apex import keys.jsonl",
       "  ./apex import redis://127.0.0.1:6379/0",
-      "  ./apex import redis://reader@10.0.0.9/2 --password-file secret.txt",
+      "  ./apex import rediss://reader@10.0.0.9/2 --password-file secret.txt",
       "  ./apex import etcd://127.0.0.1:2379 --keyspace etcd"
     })
 public final class ImportCommand extends ApexCommand {
@@ -176,7 +177,9 @@ public final class ImportCommand extends ApexCommand {
   private ImportSource open(Screen screen) throws IOException {
     if (from != null && from.contains("://")) {
       RedisUrl url = RedisUrl.parse(from, passwordFile, System.getenv("REDISCLI_AUTH"));
-      return RedisSource.open(url, redisTls, keyspace, cluster.timeout(), allowsStale);
+      boolean allowsPlainText = PlainTextOption.isSet(spec, System.getenv());
+      return RedisSource.open(
+          url, redisTls, allowsPlainText, keyspace, cluster.timeout(), allowsStale);
     }
     if (from == null && screen.canAsk()) {
       throw new UserMistake(

@@ -80,6 +80,10 @@ public final class RedisConnection implements Closeable {
     return socket;
   }
 
+  boolean isLoopback() {
+    return socket.getInetAddress().isLoopbackAddress();
+  }
+
   /** Sends a command, and reads its first reply. */
   public RedisReply ask(String... words) throws IOException {
     writeHead('*', words.length);

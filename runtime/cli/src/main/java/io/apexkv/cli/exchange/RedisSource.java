@@ -4,6 +4,7 @@ import io.apexkv.cli.exchange.RedisConnection.RedisReply;
 import io.apexkv.cli.exchange.SkippedItem.Cause;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.credentials.Loopback;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ValueText;
@@ -55,10 +56,22 @@ final class RedisSource implements ImportSource {
    * @throws UserMistake if any of that fails
    */
   static RedisSource open(
-      RedisUrl url, RedisTlsOptions tls, String keyspace, Duration timeout, boolean allowsStale) {
+      RedisUrl url,
+      RedisTlsOptions tls,
+      boolean allowsPlainText,
+      String keyspace,
+      Duration timeout,
+      boolean allowsStale) {
+    boolean isLoopbackOnly = url.password() != null && !url.hasTls() && !allowsPlainText;
+    if (isLoopbackOnly && Loopback.excludes(url.toString())) {
+      throw exposedPassword(url);
+    }
     try {
       RedisConnection link = RedisConnection.connect(url, tls, timeout);
       try {
+        if (isLoopbackOnly && !link.isLoopback()) { // the name has other addresses too
+          throw exposedPassword(url);
+        }
         logIn(url, link);
       } catch (IOException | UserMistake failed) {
         link.close();
@@ -76,6 +89,12 @@ final class RedisSource implements ImportSource {
                   + " --redis-cert and --redis-key."
               : "Check the address. If it needs TLS, write rediss://.");
     }
+  }
+
+  private static UserMistake exposedPassword(RedisUrl url) {
+    return new UserMistake(
+        "Redis at " + url + ": " + Loopback.ONLY + ".",
+        "Write rediss://, or accept the risk with --allow-plain-text.");
   }
 
   private static void logIn(RedisUrl url, RedisConnection link) throws IOException {

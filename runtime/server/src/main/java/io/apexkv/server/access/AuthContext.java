@@ -163,6 +163,11 @@ public final class AuthContext {
     return login.user() <= Principal.DEFAULT_USER;
   }
 
+  /** Whether the client can send a secret without exposing it. */
+  public boolean isPrivate() {
+    return connection.isPrivate();
+  }
+
   /** The identity in the kernel's representation. */
   public Principal principal(boolean isTranslated) {
     int addressHash =
