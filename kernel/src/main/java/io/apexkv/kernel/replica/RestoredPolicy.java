@@ -35,7 +35,10 @@ public record RestoredPolicy(Policy policy, long version) {
    */
   public static Policy savedOf(ClusterMap map) {
     Policy policy = map.policy().withoutObsoleteFlags();
-    long members = map.servers().stream().filter(ServerRow::isMember).count();
+    int members = 0;
+    for (ServerRow server : map.servers()) {
+      members += server.isMember() ? 1 : 0;
+    }
     boolean isDefault = policy.copies() <= Policy.DEFAULT_COPIES && members <= policy.copies();
     return new Policy(
         isDefault ? DEFAULT_COPIES : policy.copies(), policy.deadAfterMillis(), 0, policy.flags());

@@ -133,7 +133,7 @@ final class ConfigFile {
 
   private UserMistake unreadable(String why) {
     return new UserMistake(
-        "--config is '" + file + "', which can't be read: " + why + ".", "Give a YAML file.");
+        "--config is '" + file + "', which can't be read: " + why + ".", "Give a plain YAML file.");
   }
 
   private static String unusual(int character) {

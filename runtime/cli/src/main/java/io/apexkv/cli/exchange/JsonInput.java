@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.io.input.BoundedInputStream;
+import org.apache.commons.io.input.ProxyInputStream;
 
 /**
  * The text that an import reads.
@@ -50,13 +52,24 @@ record JsonInput(String name, Reader reader, BoundedInputStream raw, long bytes)
     int magic = buffered.read() | buffered.read() << Byte.SIZE;
     buffered.reset();
     try {
-      InputStream plain =
-          magic == GZIPInputStream.GZIP_MAGIC
-              ? new GZIPInputStream(buffered, BUFFER_BYTES)
-              : buffered;
+      InputStream plain = magic == GZIPInputStream.GZIP_MAGIC ? gunzip(buffered) : buffered;
       return new JsonInput(name, TextInput.reader(plain), raw, bytes);
     } catch (EOFException | ZipException broken) {
       throw new UserMistake(name + " is a gzip file that is cut off or damaged.", "Copy it again.");
     }
+  }
+
+  /** The JDK's stream would take a broken header of a later member for the end of the file. */
+  private static InputStream gunzip(InputStream in) throws IOException {
+    return new ProxyInputStream(
+        GzipCompressorInputStream.builder()
+            .setInputStream(in)
+            .setDecompressConcatenated(true)
+            .get()) {
+      @Override
+      protected void handleIOException(IOException failed) throws IOException {
+        throw failed instanceof EOFException ? failed : new ZipException(failed.getMessage());
+      }
+    };
   }
 }

@@ -195,6 +195,20 @@ class JsonSourceTest {
   }
 
   @Test
+  void aBrokenLaterMemberOfAGzipFileIsNotTakenForItsEnd() throws IOException {
+    byte[] second = gzip((B + "\n").getBytes(UTF_8));
+    byte[] damaged = second.clone();
+    damaged[0] = 0;
+    for (byte[] rest : List.of(Arrays.copyOf(second, 6), damaged)) {
+      ByteArrayOutputStream file = new ByteArrayOutputStream();
+      file.writeBytes(gzip((A + "\n").repeat(10_000).getBytes(UTF_8)));
+      file.writeBytes(rest);
+      IOException refused = assertThrows(IOException.class, () -> read(file.toByteArray()));
+      assertTrue(refused.toString().contains("the gzip file is"), refused::toString);
+    }
+  }
+
+  @Test
   void anEditedExportGetsANoteAndALaterFormatIsRefused() throws IOException {
     String whole = String.join("\n", EXPORT);
     read(whole.replace(EXPORT.get(1), "")).assertSaidOnly("the export was changed", "now has 1");

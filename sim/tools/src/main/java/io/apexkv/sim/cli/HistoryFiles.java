@@ -14,8 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.ZipException;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 
 /** Finds the history files that the arguments of a command name, and gets their text. */
 final class HistoryFiles {
@@ -81,8 +80,13 @@ final class HistoryFiles {
     }
     try (InputStream in = Files.newInputStream(path)) {
       int maxChars = Math.clamp(bytes * MAX_COMPRESSION, 1 << 20, MOST_CHARS);
-      return TextInput.read(new GZIPInputStream(in, 1 << 16), maxChars);
-    } catch (EOFException | ZipException broken) {
+      return TextInput.read(
+          GzipCompressorInputStream.builder()
+              .setInputStream(in)
+              .setDecompressConcatenated(true)
+              .get(),
+          maxChars);
+    } catch (EOFException broken) {
       throw new IOException("it is a gzip file that is cut off or damaged", broken);
     }
   }
