@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.Paragraph;
 import io.apexkv.sim.mutants.MutantRecording;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
@@ -116,7 +117,7 @@ public final class ScenarioCommand implements Callable<Integer> {
       line.getOut().flush();
       return ALL_GOOD;
     }
-    all.forEach(one -> refuseLateFaults(line, one));
+    all.forEach(one -> warnOfLateFaults(line, one));
     if (page.isPageWanted() || page.isMutantWanted()) {
       requireOne(line, all);
     }
@@ -126,12 +127,11 @@ public final class ScenarioCommand implements Callable<Integer> {
     return runAll(line, all, off) ? ALL_GOOD : SOME_BAD;
   }
 
-  private static void refuseLateFaults(CommandLine line, ChosenScenario one) {
+  private static void warnOfLateFaults(CommandLine line, ChosenScenario one) {
     if (!one.scenario().plan().lateFaults().isEmpty()) {
-      throw WrongUse.found(
-          line,
-          one.name() + " with faults that begin too late to be injected",
-          "a longer 'safety'");
+      Paragraph.warn(
+          line.getErr(),
+          one.name() + " has faults that begin too late to be injected. Raise its 'safety'.");
     }
   }
 

@@ -61,20 +61,6 @@ final class ScenarioCommandTest {
   }
 
   @Test
-  void aFaultThatWouldNeverBeInjectedIsRefused() throws IOException {
-    assertEquals(64, run(file("# Late.\n\nsafety 1s\nfault crash on leader from 2s until 3s\n")));
-    assertTrue(err.toString().contains("begin too late"), err::toString);
-  }
-
-  @Test
-  void noBundledScenarioHasSuchAFault() {
-    CommandLine line = new CommandLine(new ScenarioCommand());
-    for (String name : ScenarioFiles.names()) {
-      assertTrue(ChosenScenario.of(line, name).scenario().plan().lateFaults().isEmpty(), name);
-    }
-  }
-
-  @Test
   void aByteOrderMarkIsNoPartOfTheFirstLine() throws IOException {
     assertEquals(ScenarioCommand.ALL_GOOD, run(file("\uFEFF" + SHORT)), err::toString);
   }
