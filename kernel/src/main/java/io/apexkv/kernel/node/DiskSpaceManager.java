@@ -168,7 +168,7 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
             && throttle.isAhead(nowNanos, lsm.get().progress(), lsm.get().memoryBytes(), workBytes);
     isReplaying = isReplaying && (!life.isRecovered() || mayReplay());
     limitLog();
-    if (logBytes() == 0 && plan.isFull()) {
+    if (isNew() && plan.isFull()) {
       refuseDisk();
     } else if (!isBusy && !isReplaying) {
       adjustBallast();
@@ -280,7 +280,12 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     return plan.maxFiles(unappliedBytes + growth.bytes(nowNanos));
   }
 
-  /** A node that has a log starts on any disk, because deletions may be what it needs. */
+  /** The first start creates the second superblock file, so a lost log makes no node new. */
+  private boolean isNew() {
+    return logBytes() == 0 && space.bytes(FileId.Kind.SUPERBLOCK) <= Superblock.FILE_BYTES;
+  }
+
+  /** A node that has run starts on any disk, because deletions may be what it needs. */
   private void refuseDisk() {
     halt.halt(
         HaltReason.DISK_FAILURE,

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
@@ -224,6 +225,18 @@ final class SmallDiskTest {
     assertTrue(only.bytesOf(FileId.Kind.WAL) <= logBytes - 3L * SEGMENT_BYTES);
     cluster.restart(only);
     assertEquals(VALUE, connect().read("k69"));
+  }
+
+  @Test
+  void aNodeThatHasLostItsLogIsNotNew() {
+    overwrite(1, 1);
+    cluster.kill(only);
+    only.files.keySet().removeIf(file -> file.kind() == FileId.Kind.WAL);
+    only.diskBytes = 2L * SEGMENT_BYTES;
+    cluster.restart(only);
+    cluster.run(100);
+
+    assertFalse(only.halted.contains("too small"), only.halted);
   }
 
   @Test

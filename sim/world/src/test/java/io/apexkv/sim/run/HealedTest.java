@@ -72,7 +72,12 @@ class HealedTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lost-log-file-on-a-full-disk", "first-batch-damaged"})
+  @ValueSource(
+      strings = {
+        "lost-log-file-on-a-full-disk",
+        "only-log-file-lost-on-a-full-disk",
+        "first-batch-damaged"
+      })
   void whatOnceHaltedANodeHeals(String name) {
     SavedPlans.assertPasses(name);
   }
