@@ -26,7 +26,7 @@ public record ApexRun(int exitCode, String out, String err) {
     return new ApexRun(run.exitCode, text(out), run.err);
   }
 
-  /** The same with standard output in a stream, and not in the result. */
+  /** Runs {@code apex} with standard output redirected to a stream. */
   public static ApexRun into(OutputStream out, List<String> arguments) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int exitCode =

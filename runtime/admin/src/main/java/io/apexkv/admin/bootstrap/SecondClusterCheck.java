@@ -107,7 +107,7 @@ final class SecondClusterCheck {
     return map.servers().stream().filter(ServerRow::isMember).toList();
   }
 
-  /** Refuses a sole founder whose cluster has grown under other options, or an older release. */
+  /** Refuses a sole founder whose options could found its grown cluster again. */
   static void beforeStart(NodeSettings settings, Superblock stored) throws StartRefused {
     boolean hasGrown =
         JoinFiles.isComplete(settings.dataDirectory())

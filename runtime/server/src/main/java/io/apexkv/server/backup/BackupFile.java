@@ -135,8 +135,8 @@ public final class BackupFile implements Closeable {
   }
 
   /**
-   * The same for a stream, which is read to its end. It is copied to the temporary directory, into
-   * a file without a name, so that no crash leaves the data there.
+   * Opens a backup in a stream, which is read to its end. It is copied to an unlinked temporary
+   * file, so that no crash leaves the data there.
    */
   public static BackupFile open(String name, InputStream in) throws IOException, StartRefused {
     FileChannel copy =

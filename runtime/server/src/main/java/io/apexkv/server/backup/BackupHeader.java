@@ -35,10 +35,10 @@ public record BackupHeader(
   /** That of a file with some. */
   static final int VERSION_WITH_KEYSPACES = 2;
 
-  /** That of a file with users. */
+  /** The format version that adds users. */
   static final int VERSION_WITH_USERS = 3;
 
-  /** That of a file with the cluster's policy. This program reads all four. */
+  /** The format version that adds the cluster's policy. All earlier versions still open. */
   static final int VERSION_WITH_POLICY = 4;
 
   private static final int POLICY_AT = 44;

@@ -76,7 +76,7 @@ enum RedisCommand {
   enum Family {
     /** {@link KeyCommands} or {@link ValueCommands}; it changes nothing. */
     READ,
-    /** The same, or {@link ScriptCommands}; it may change keys. */
+    /** {@link KeyCommands}, {@link ValueCommands} or {@link ScriptCommands}; it may write. */
     WRITE,
     /** It needs a {@link KeyWalk}. No transaction can have it. */
     WALK,
