@@ -3,6 +3,8 @@ package io.apexkv.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 
+import io.apexkv.console.command.ExitCodes;
+import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.server.access.PeerPortRisk;
@@ -34,6 +36,7 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
 
   private static final int MAX_REPLY_BYTES = 4 << 20;
   private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(30);
+  private static final Duration INFO_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** One or more requests on a connection. */
@@ -53,6 +56,30 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
             .map(node -> supplyAsync(() -> call.apply(node), Thread::startVirtualThread))
             .toList();
     return pending.stream().map(CompletableFuture::join).toList();
+  }
+
+  /**
+   * The {@link #info} of the first of these nodes that replies, for a check that must not pass
+   * without one.
+   *
+   * @throws UserMistake if none replies in time
+   */
+  public static NodeInfo awaitInfo(NodeDialer dialer, List<String> nodes, Duration timeout) {
+    Deadline deadline = Deadline.after(timeout);
+    String error = "";
+    do {
+      for (String node : nodes) {
+        try {
+          return new AdminClient(dialer, node, INFO_TIMEOUT).info();
+        } catch (IOException unavailable) {
+          error = node + ": " + unavailable.getMessage();
+        }
+      }
+    } while (deadline.pause(ClusterClient.RETRY_PAUSE));
+    throw new UserMistake(
+        ExitCodes.FAILED,
+        "no node tells how it was started; " + error + ".",
+        "Try again, with the permission 'monitor'.");
   }
 
   /** Opens a connection, which the caller must close. */
@@ -76,20 +103,29 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
     }
   }
 
-  /** The reply to Redis' INFO, which shows how the node was started; empty without a reply. */
-  public String info() {
+  /**
+   * How the node was started.
+   *
+   * @throws IOException with the node's reason if it refuses, as it may just after its start
+   */
+  public NodeInfo info() throws IOException {
+    return NodeInfo.parse(redis("INFO", "server"));
+  }
+
+  /** Like {@link #info}; empty if the node does not answer, or refuses. */
+  public Optional<NodeInfo> tryInfo() {
     try {
-      return exchange(dialer.redisLogin(), "INFO server\r\n");
+      return Optional.of(info());
     } catch (IOException unavailable) {
-      return "";
+      return Optional.empty();
     }
   }
 
   /** What an {@code as-etcd} member reports of its peer port. */
   public PeerPortRisk peerPortRisk() {
-    String info = info();
+    NodeInfo info = tryInfo().orElse(NodeInfo.UNKNOWN);
     return Stream.of(PeerPortRisk.values())
-        .filter(risk -> info.contains("apexkv_peer_port_risk:" + risk.word()))
+        .filter(risk -> info.is("peer_port_risk", risk.word()))
         .findAny()
         .orElse(PeerPortRisk.NONE);
   }
@@ -169,16 +205,16 @@ public record AdminClient(NodeDialer dialer, String address, Duration timeout) {
   private String subcommand(String... arguments) throws IOException {
     List<String> words = new ArrayList<>(List.of(arguments));
     words.addFirst("APEXKV");
-    byte[] login = dialer.redisLogin();
-    String replies = exchange(login, redisCommand(words.toArray(String[]::new)));
-    return content(login.length == 0 ? replies : replies.substring(replies.indexOf('\n') + 1));
+    return redis(words.toArray(String[]::new));
   }
 
-  private String exchange(byte[] login, String request) throws IOException {
+  private String redis(String... words) throws IOException {
+    byte[] login = dialer.redisLogin();
     try (Socket socket = dialer.socket(address, timeout)) {
       socket.getOutputStream().write(login);
-      socket.getOutputStream().write((request + "QUIT\r\n").getBytes(UTF_8));
-      return new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), UTF_8);
+      socket.getOutputStream().write((redisCommand(words) + "QUIT\r\n").getBytes(UTF_8));
+      String replies = new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), UTF_8);
+      return content(login.length == 0 ? replies : replies.substring(replies.indexOf('\n') + 1));
     }
   }
 

@@ -57,8 +57,8 @@ public record ClusterStatus(Map<Integer, String> addresses, Function<String, Adm
 
   /** The nodes that accept unauthenticated clients from other machines. */
   public List<Integer> exposed() {
-    var replies = gather(node -> Optional.of(node.info()));
-    replies.values().removeIf(info -> !info.contains("apexkv_exposed:yes"));
+    var replies = gather(AdminClient::tryInfo);
+    replies.values().removeIf(info -> !info.is("exposed", "yes"));
     return List.copyOf(replies.keySet());
   }
 

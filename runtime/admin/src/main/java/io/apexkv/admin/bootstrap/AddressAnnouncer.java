@@ -342,8 +342,7 @@ public final class AddressAnnouncer {
   }
 
   private static boolean isLoopback(String address) {
-    String host = hostOf(address);
-    return host.startsWith("127.") || host.equals("localhost") || host.matches("\\[?::1]?");
+    return NodeSettings.isLoopback(hostOf(address));
   }
 
   private static String hostOf(String address) {

@@ -3,6 +3,7 @@ package io.apexkv.admin.bootstrap;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.NodeInfo;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
@@ -172,12 +173,14 @@ public final class Bootstrap {
     if (servers.isEmpty()) {
       JoinFiles.refuseIfInterrupted(settings.dataDirectory());
     }
-    NodeDialer joiner = admission == null ? unannouncedDialer(servers.getFirst()) : dialer;
-    MapClient cluster = new MapClient(joiner, servers, MAP_TIMEOUT);
+    if (admission == null) {
+      requireNoMemberList(servers);
+    }
+    MapClient cluster = new MapClient(dialer, servers, MAP_TIMEOUT);
     ClusterMap map = cluster.await("read the map", _ -> true);
     Superblock made =
         Joining.run(
-            joiner,
+            dialer,
             settings.dataDirectory(),
             servers,
             address,
@@ -186,18 +189,16 @@ public final class Bootstrap {
     LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
   }
 
-  /**
-   * A cluster of as-etcd takes only the members that 'etcdctl member add' has announced. So a node
-   * stays anonymous unless it knows that the cluster is of another kind.
-   */
-  private NodeDialer unannouncedDialer(String server) throws StartRefused {
-    String info = new AdminClient(dialer, server, PeerState.PATIENCE).info();
-    if (info.lines().anyMatch(line -> line.matches("apexkv_etcd_keyspace:.+"))) {
+  /** A cluster of as-etcd takes only the members that 'etcdctl member add' has announced. */
+  private void requireNoMemberList(List<String> servers) throws StartRefused {
+    NodeInfo info = AdminClient.awaitInfo(dialer, servers, MAP_TIMEOUT);
+    if (!info.get("etcd_keyspace").isEmpty()) {
       throw new StartRefused(
-          "the directory is empty, and the cluster at " + server + " takes only added members.",
+          "the directory is empty, and the cluster at "
+              + servers.getFirst()
+              + " takes only added members.",
           "Run 'etcdctl member add', and start as-etcd with --initial-cluster-state existing.");
     }
-    return info.contains("apexkv_") ? dialer : dialer.as("", "");
   }
 
   /** Counts only the earlier servers, so that a resumed join decides like its first attempt. */

@@ -23,17 +23,12 @@ final class OldPeerCheck {
     for (String address : peers) {
       var peer = new AdminClient(NodeDialer.of(settings.tls()), address, PeerState.PATIENCE);
       if (peer.tryCall(NodeConnection::map).filter(OldPeerCheck::isAheadOfCluster).isPresent()
-          && isOfEarlierVersion(peer.info())) {
+          && peer.tryInfo().filter(info -> info.get("oldest_level").isEmpty()).isPresent()) {
         throw new StartRefused(
             address + " still runs version 0.3.0, in a cluster below level 4.",
             "Stop all nodes of the old versions, and then start this one again.");
       }
     }
-  }
-
-  /** False without a reply, because a node of this version may be too busy for one. */
-  private static boolean isOfEarlierVersion(String info) {
-    return info.contains("redis_version:") && !info.contains("apexkv_oldest_level:");
   }
 
   private static boolean isAheadOfCluster(MapReport report) {

@@ -2,6 +2,7 @@ package io.apexkv.admin.bootstrap;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.map.ClusterMap;
@@ -10,13 +11,13 @@ import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Set;
 
 /**
  * Keeps a cluster from outgrowing founders that could found it again. With empty directories they
@@ -25,8 +26,7 @@ import java.util.regex.Pattern;
  */
 final class SecondClusterCheck {
 
-  private static final Pattern INFO =
-      Pattern.compile("(?s)apexkv_node:(\\d+)(?:.*apexkv_bootstrap_peers:(\\S+))?");
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private SecondClusterCheck() {}
 
@@ -47,6 +47,12 @@ final class SecondClusterCheck {
             .map(ServerRow::address)
             .toList(),
         founders);
+    if (!isConclusive(map, founders.keySet())) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "too few servers tell whether they could found a second cluster.",
+          "Join again when an initial member, or most servers, can be reached from here.");
+    }
     ServerRow founder = unsafeFounder(map, address, founders).orElse(null);
     if (founder != null) {
       throw new UserMistake(
@@ -59,16 +65,22 @@ final class SecondClusterCheck {
 
   private static void ask(
       NodeDialer dialer, Collection<String> addresses, Map<Integer, List<String>> founders) {
-    for (String info :
-        AdminClient.fanOut(
-            addresses, at -> new AdminClient(dialer, at, PeerState.PATIENCE).info())) {
-      Matcher fields = INFO.matcher(info);
-      if (fields.find()) {
-        founders.putIfAbsent(
-            Integer.parseInt(fields.group(1)),
-            fields.group(2) == null ? List.of() : List.of(fields.group(2).split(",", -1)));
-      }
-    }
+    AdminClient.fanOut(addresses, at -> new AdminClient(dialer, at, TIMEOUT).tryInfo()).stream()
+        .flatMap(Optional::stream)
+        .forEach(
+            info ->
+                founders.putIfAbsent(
+                    Integer.parseInt(info.get("node")), info.list("bootstrap_peers")));
+  }
+
+  /**
+   * Whether these servers' answers decide. Without a founder they must be a quorum, and then the
+   * cluster has outgrown its founders already.
+   */
+  static boolean isConclusive(ClusterMap map, Set<Integer> answered) {
+    List<ServerRow> members = members(map);
+    return members.stream().anyMatch(row -> row.token() == 0 && answered.contains(row.id()))
+        || 2 * answered.size() > Math.min(members.size(), map.policy().copies());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.apexkv.cli.asetcd;
 
 import io.apexkv.client.core.Address;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.server.node.NodeSettings;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -49,9 +50,8 @@ record EtcdUrl(String scheme, String address) {
     return scheme.startsWith("unix");
   }
 
-  /** Judges by the text alone, so that all members agree. */
   boolean isLoopback() {
-    return host().matches("localhost|127\\.[\\d.]+|::1");
+    return NodeSettings.isLoopback(host());
   }
 
   String host() {

@@ -1,6 +1,7 @@
 package io.apexkv.cli.etcd;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeInfo;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.link.ClusterLink;
@@ -24,22 +25,21 @@ final class CertificateAgreement {
    * @throws UserMistake if the endpoint must not serve
    */
   static void require(ClusterLink link, @Nullable EndpointTls tls) throws InterruptedException {
-    String info = awaitInfo(link);
+    NodeInfo info = awaitInfo(link);
     UserTable users = link.leaderStatus().users();
     if (users.hasEtcdAuth(link.keyspace())) {
       return;
     }
     if (tls != null && tls.requiresClientCertificate()) {
       if (users.admitsAnonymous(link.keyspace())
-          && (info.contains("apexkv_client_certificates:no")
-              || info.contains("apexkv_peer_tls:no"))) {
+          && (info.is("client_certificates", "no") || info.is("peer_tls", "no"))) {
         throw new UserMistake(
             "this endpoint demands a client certificate, but the nodes admit clients without one.",
             "Give the nodes --tls-client-ca too. To accept the difference, give this endpoint"
                 + " --allow-plain-text.");
       }
     } else if (users.permissionsOf(Principal.MEMBER).has(Permission.READ)
-        && info.contains("apexkv_client_certificates:required")) {
+        && info.is("client_certificates", "required")) {
       throw new UserMistake(
           "the nodes demand client certificates, but this endpoint would admit clients without"
               + " one.",
@@ -48,11 +48,11 @@ final class CertificateAgreement {
   }
 
   /** A node that has just started may refuse INFO, and that reply says nothing about its ports. */
-  private static String awaitInfo(ClusterLink link) throws InterruptedException {
+  private static NodeInfo awaitInfo(ClusterLink link) throws InterruptedException {
     while (true) {
-      String info = AdminClient.of(link.lastResponder(), link.timeouts().request()).info();
-      if (info.contains("redis_version:")) {
-        return info;
+      var info = AdminClient.of(link.lastResponder(), link.timeouts().request()).tryInfo();
+      if (info.isPresent()) {
+        return info.get();
       }
       Thread.sleep(ClusterLink.POLL_INTERVAL);
     }

@@ -1,6 +1,7 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeInfo;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -18,8 +19,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Runs an {@link EtcdCopier} for a command: shows its progress, and returns the exit code. */
 final class EtcdCopyRunner {
@@ -62,12 +63,12 @@ final class EtcdCopyRunner {
     }
     EtcdCopier.Copied copied;
     try (ProgressLine line = new ProgressLine(screen)) {
-      String info = infoOf(access);
+      List<NodeInfo> nodes = infoOf(access);
       EtcdCopier.UserWriter users =
           new ImportUserWriter(
               access,
-              info.contains("apexkv_etcd_keyspace:" + keyspace + "\r\n"),
-              info.contains("apexkv_peer_tls:required"));
+              nodes.stream().anyMatch(info -> info.is("etcd_keyspace", keyspace)),
+              nodes.stream().anyMatch(info -> info.is("peer_tls", "required")));
       HistorySender sender = (request, then) -> access.client().submit(request, then);
       copied = source.load(new EtcdCopier.Target(sender, users, keyspace), progress(line));
     }
@@ -122,19 +123,18 @@ final class EtcdCopyRunner {
 
   /** Whether a keyspace has authentication. */
   private static boolean hasAuth(ClusterConnection access, int keyspace) {
-    return Pattern.compile("apexkv_etcd_auth_keyspaces:[\\d,]*\\b" + keyspace + "\\b")
-        .matcher(infoOf(access))
-        .find();
+    return infoOf(access).stream()
+        .anyMatch(info -> info.list("etcd_auth_keyspaces").contains(Integer.toString(keyspace)));
   }
 
   /** The nodes' replies to INFO. Silence or a refusal must not pass for "no authentication". */
-  private static String infoOf(ClusterConnection access) {
-    String replies =
-        String.join(
-            "",
-            AdminClient.fanOut(
-                access.addresses(), node -> AdminClient.of(node, INFO_TIMEOUT).info()));
-    if (!replies.contains("redis_version:")) {
+  private static List<NodeInfo> infoOf(ClusterConnection access) {
+    List<NodeInfo> replies =
+        AdminClient.fanOut(access.addresses(), node -> AdminClient.of(node, INFO_TIMEOUT).tryInfo())
+            .stream()
+            .flatMap(Optional::stream)
+            .toList();
+    if (replies.isEmpty()) {
       throw new UserMistake(
           ExitCodes.FAILED,
           "nothing was copied: no node reports how etcd's authentication is set up.",

@@ -4,6 +4,7 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.admin.ClusterStatus;
+import io.apexkv.admin.NodeInfo;
 import io.apexkv.admin.NodeProbe;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LastHalt;
@@ -322,12 +323,14 @@ public record ClusterView(
     if (map != null) {
       return true;
     }
-    List<String> infos =
+    List<NodeInfo> infos =
         AdminClient.fanOut(
             nodes.stream().filter(NodeView::isServing).toList(),
-            node -> AdminClient.of(node.address(), KEYSPACE_PATIENCE).info());
-    return !infos.isEmpty()
-        && infos.stream().allMatch(info -> info.contains("apexkv_leader_balancing:yes"));
+            node ->
+                AdminClient.of(node.address(), KEYSPACE_PATIENCE)
+                    .tryInfo()
+                    .orElse(NodeInfo.UNKNOWN));
+    return !infos.isEmpty() && infos.stream().allMatch(info -> info.is("leader_balancing", "yes"));
   }
 
   /** Which nodes are a majority of each group. */

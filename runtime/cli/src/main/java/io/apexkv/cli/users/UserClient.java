@@ -197,7 +197,10 @@ public final class UserClient {
 
   /** False if the server does not answer. */
   static boolean requiresPeerTls(String server) {
-    return AdminClient.of(server, ClusterView.PATIENCE).info().contains("apexkv_peer_tls:required");
+    return AdminClient.of(server, ClusterView.PATIENCE)
+        .tryInfo()
+        .filter(info -> info.is("peer_tls", "required"))
+        .isPresent();
   }
 
   /** Sends a change. Returns why it may not have taken effect; empty on success. */

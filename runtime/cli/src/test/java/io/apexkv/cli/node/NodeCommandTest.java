@@ -184,11 +184,11 @@ class NodeCommandTest {
 
   @Test
   void theLineToStartAJoinedServerNamesAKeyUnlessTheClusterHasNone() {
-    for (String info : new String[] {"apexkv_cluster_key:yes", "that of a release"}) {
+    for (String info : new String[] {"yes", ""}) {
       String line = StartInstructions.of(Path.of("data"), info).getFirst();
       assertTrue(line.endsWith("node --data-dir data --cluster-key KEY_FILE"), line);
     }
-    String line = StartInstructions.of(Path.of("data"), "apexkv_cluster_key:no").getLast();
+    String line = StartInstructions.of(Path.of("data"), "no").getLast();
     assertTrue(line.endsWith("node --data-dir data"), line);
   }
 }

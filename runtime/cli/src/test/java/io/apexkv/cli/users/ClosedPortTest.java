@@ -11,6 +11,7 @@ import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.NodeInfo;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.HistoryKeyspace;
@@ -228,7 +229,10 @@ class ClosedPortTest {
         NodeConnection early = member.connection(address, TIMEOUT);
         NodeConnection stranger = NodeDialer.PLAIN.connection(address, TIMEOUT)) {
       own.put("out:a", "MARKED");
-      while (!new AdminClient(member, address, TIMEOUT).info().contains("apexkv_cluster_level:4")) {
+      while (!new AdminClient(member, address, TIMEOUT)
+          .tryInfo()
+          .orElse(NodeInfo.UNKNOWN)
+          .is("cluster_level", "4")) {
         Thread.sleep(50);
       }
       own.history("etcd").create();

@@ -3,6 +3,7 @@ package io.apexkv.etcd.link;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.NodeInfo;
 import io.apexkv.admin.WideningCheck;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.console.command.UserMistake;
@@ -79,11 +80,11 @@ record UserTableWriter(ClusterLink link, boolean ownsCluster) {
    */
   private void requireClosable() {
     AdminClient node = AdminClient.of(link.lastResponder(), link.timeouts().request());
-    String info = node.info();
-    if (info.isEmpty()) {
-      throw Status.UNAVAILABLE.withDescription("apexkv: no node answers").asRuntimeException();
-    }
-    if (!info.contains("apexkv_peer_tls:no")) {
+    NodeInfo info =
+        node.tryInfo()
+            .orElseThrow(
+                Status.UNAVAILABLE.withDescription("apexkv: no node answers")::asRuntimeException);
+    if (!info.is("peer_tls", "no")) {
       throw WideningCheck.restrictDefault();
     }
     if (node.dialer().login().length == 0) {

@@ -120,7 +120,8 @@ public record NodeSettings(
         .allMatch(member -> isLoopback(member.address().replaceFirst(":\\d+$", "")));
   }
 
-  private static boolean isLoopback(String host) {
+  /** Judges a host by its text alone, so that all servers agree. */
+  public static boolean isLoopback(String host) {
     return host.matches("localhost|127\\.[\\d.]+|\\[?::1]?");
   }
 
