@@ -1,7 +1,9 @@
 package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
+import java.nio.ByteBuffer;
 
 /**
  * Who waits for an answer: what must be kept of a request until it can be answered. Mutable and
@@ -11,6 +13,8 @@ public final class Request {
 
   /** The {@link #keyHash} of a request that may read or change any key of its group. */
   public static final long ALL_KEYS = Long.MIN_VALUE;
+
+  private static final Request BLANK = new Request();
 
   /** The connection's id (above 0), or minus the node id of the peer that forwarded it. */
   public long origin;
@@ -56,6 +60,19 @@ public final class Request {
 
   /** Whether it has waited at this node, and was looked at when it came. It is not copied. */
   public boolean hasWaited;
+
+  /** Reuses this object for a frame that has just come. No field keeps its former value. */
+  public void begin(
+      long nowNanos, long from, long number, ByteBuffer frame, int offset, int length) {
+    BLANK.copyTo(this);
+    hasWaited = false;
+    origin = from;
+    answerNumber = number;
+    sequence = ClientFrame.sequence(frame, offset);
+    command = ClientFrame.command(frame, offset);
+    bytes = length;
+    startedNanos = nowNanos;
+  }
 
   public boolean forwarded() {
     return origin < 0;

@@ -89,7 +89,7 @@ public final class BackupRequests implements CommandHandler {
           "MALFORMED: SAVE_SNAPSHOT has a payload of 24 bytes: group, index from 1, and 1 or 3");
       return;
     }
-    GroupService group = routes.named(request, frame, offset);
+    GroupService group = routes.findOrRefuse(request, frame, offset);
     if (group != null && !answers.refuses(request, tearingProblem(client))) {
       save(request, group, frame.getLong(offset + PAYLOAD + 8));
     }
@@ -110,7 +110,7 @@ public final class BackupRequests implements CommandHandler {
           request,
           "MALFORMED: FETCH_SNAPSHOT has a payload of 32 bytes: group, snapshot, offset (a multiple"
               + " of 3968), and bytes (from 1)");
-    } else if (routes.named(request, frame, offset) != null) {
+    } else if (routes.findOrRefuse(request, frame, offset) != null) {
       fetch(request, frame, offset + PAYLOAD);
     }
   }

@@ -13,6 +13,7 @@ import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.swim.Gossip;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -95,8 +96,8 @@ public final class ClusterRequests implements CommandHandler {
     } else if (!life.isServing()) {
       answers.error(request, life.refusal());
     } else {
-      GroupService leader = routes.lead(request, ClusterMap.GROUP, false, frame, offset, length);
-      if (leader != null) {
+      GroupService leader = routes.get(ClusterMap.GROUP);
+      if (routes.dispatch(request, leader, false, frame, offset, length) == Route.HERE) {
         answers.refuses(request, maps.change(request, leader, change, seen));
       }
     }
@@ -110,8 +111,9 @@ public final class ClusterRequests implements CommandHandler {
           request, "MALFORMED: TRANSFER_LEADER has a payload of 16 bytes: group, and a node or 0");
       return;
     }
-    GroupService group = routes.leadNamed(request, false, frame, offset, length);
+    GroupService group = routes.findOrRefuse(request, frame, offset);
     if (group != null
+        && routes.dispatch(request, group, false, frame, offset, length) == Route.HERE
         && !answers.refuses(
             request,
             group.raft().leadershipTransfer().ask(clock.nowNanos(), (int) node, isUrgent))) {

@@ -60,7 +60,7 @@ public final class CutRequests implements CommandHandler {
             request,
             length == PAYLOAD + 16,
             "CAPTURE_CHANGES has a payload of 16 bytes: group and index")) {
-          GroupService group = routes.named(request, frame, offset);
+          GroupService group = routes.findOrRefuse(request, frame, offset);
           if (group != null) {
             captures.begin(request, group, frame.getLong(offset + PAYLOAD + 8));
           }

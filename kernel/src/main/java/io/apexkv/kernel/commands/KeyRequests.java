@@ -14,6 +14,7 @@ import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.ReplicaReads;
+import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
@@ -40,6 +41,14 @@ import java.nio.ByteBuffer;
 /** Handles the commands that read and write a partition's keys. Each is parsed here once. */
 public final class KeyRequests implements CommandHandler {
 
+  /** The result of checking a request's keys. */
+  private enum Scope {
+    /** The client has got an error. */
+    REFUSED,
+    ONE_PARTITION,
+    CROSS_PARTITION
+  }
+
   private static final String POLICY_HINT =
       ", or see 'apex server policy --cross-partition-transactions'";
 
@@ -63,7 +72,6 @@ public final class KeyRequests implements CommandHandler {
   private final Operation operation = new Operation();
   private final TransactionEntry transaction;
   private final ScanRange range = new ScanRange();
-  private boolean spansPartitions;
 
   /** The part of an entry's payload that is not in the client's frame. */
   private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS);
@@ -123,14 +131,14 @@ public final class KeyRequests implements CommandHandler {
   private void read(Request request, ByteBuffer frame, int offset, int length) {
     request.allowsStale = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_STALE) != 0;
     request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
-    if (answers.refuses(
-        request, parse(request.command, frame, offset + PAYLOAD, length - PAYLOAD))) {
+    if (parseOrRefuse(request, request.command, frame, offset + PAYLOAD, length - PAYLOAD)
+        == Scope.REFUSED) {
       return;
     }
     long number = groupOf(request, request.command, frame);
     if (!replicaReads.take(request, ClientFrame.flags(frame, offset), number, frame, operation)) {
-      GroupService group = routes.lead(request, number, true, frame, offset, length);
-      if (group != null) {
+      GroupService group = routes.get(number);
+      if (routes.dispatch(request, group, true, frame, offset, length) == Route.HERE) {
         group.reads().add(request, frame, operation.keyOffset(), operation.keyLength());
       }
     }
@@ -139,10 +147,11 @@ public final class KeyRequests implements CommandHandler {
   /** A write that has no session. */
   private void write(Request request, ByteBuffer frame, int offset, int length) {
     int code = request.command;
-    if (answers.refuses(request, parse(code, frame, offset + PAYLOAD, length - PAYLOAD))) {
+    Scope scope = parseOrRefuse(request, code, frame, offset + PAYLOAD, length - PAYLOAD);
+    if (scope == Scope.REFUSED) {
       return;
     }
-    if (code == ClientCommand.TXN && spansPartitions) {
+    if (scope == Scope.CROSS_PARTITION) {
       coordinate(request, transaction.clauses(), offset, length);
       return;
     }
@@ -151,8 +160,9 @@ public final class KeyRequests implements CommandHandler {
       return;
     }
     long number = groupOf(request, code, frame);
-    GroupService group = routes.lead(request, number, false, frame, offset, length);
-    if (group == null || needsLostKey(request, group, code, frame)) {
+    GroupService group = routes.get(number);
+    if (routes.dispatch(request, group, false, frame, offset, length) != Route.HERE
+        || needsLostKey(request, group, code, frame)) {
       return;
     }
     LogEntry.putSessionless(head, 0, code);
@@ -180,11 +190,15 @@ public final class KeyRequests implements CommandHandler {
     Clauses clauses = Clauses.forBytes(length - PAYLOAD);
     if (answers.refuses(
             request, clauses.parse(frame, offset + PAYLOAD, length - PAYLOAD, maxValueBytes))
-        || answers.refuses(request, sizeProblem("READ_TXN", length - PAYLOAD))
-        || answers.refuses(request, partitionsProblem(clauses))) {
+        || answers.refuses(request, sizeProblem("READ_TXN", length - PAYLOAD))) {
       return;
     }
-    if (clauses.isReadOnly() && (spansPartitions || request.command == ClientCommand.LONG_READ)) {
+    Scope scope = scopeOrRefuse(request, clauses);
+    if (scope == Scope.REFUSED) {
+      return;
+    }
+    if (clauses.isReadOnly()
+        && (scope == Scope.CROSS_PARTITION || request.command == ClientCommand.LONG_READ)) {
       coordinate(request, clauses, offset, length);
     } else if (clauses.isReadOnly()) {
       readKeys(request, clauses, offset, length);
@@ -198,8 +212,8 @@ public final class KeyRequests implements CommandHandler {
     ByteBuffer frame = clauses.buffer();
     long number = placement.groupOf(frame, clauses.keyOffset(0), clauses.keyLength(0));
     request.keyHash = Request.ALL_KEYS; // a retry must see no later write of its connection
-    GroupService leader = routes.lead(request, number, true, frame, offset, length);
-    if (leader != null) {
+    GroupService leader = routes.get(number);
+    if (routes.dispatch(request, leader, true, frame, offset, length) == Route.HERE) {
       leader.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
     }
   }
@@ -211,7 +225,7 @@ public final class KeyRequests implements CommandHandler {
     GroupService first = services.get(placement.groupOf(request.keyHash));
     if (request.ordered()
         || (!request.forwarded() && first.raft().isLeader())
-        || routes.lead(request, first.number(), true, clauses.buffer(), offset, length) != null) {
+        || routes.dispatch(request, first, true, clauses.buffer(), offset, length) == Route.HERE) {
       readCoordinator.begin(request, first, clauses);
     }
   }
@@ -224,10 +238,8 @@ public final class KeyRequests implements CommandHandler {
       readAcross(request, clauses, offset, length);
       return;
     }
-    GroupService group =
-        routes.lead(
-            request, placement.groupOf(request.keyHash), false, clauses.buffer(), offset, length);
-    if (group != null) {
+    GroupService group = routes.get(placement.groupOf(request.keyHash));
+    if (routes.dispatch(request, group, false, clauses.buffer(), offset, length) == Route.HERE) {
       beginTwoPhase(request, group, TxnDecision.Command.SESSIONLESS, clauses);
     }
   }
@@ -248,12 +260,18 @@ public final class KeyRequests implements CommandHandler {
 
   private void writeInSession(Request request, ByteBuffer frame, int offset, int length) {
     int payload = offset + PAYLOAD;
-    if (answers.refuses(request, parseInSession(frame, payload, length - PAYLOAD))) {
+    if (answers.refuses(request, problemOfCommand(frame, payload, length - PAYLOAD))) {
       return;
     }
     int code = frame.get(payload + COMMAND_HEAD) & 0xFF;
+    int parts = payload + COMMAND_HEAD + 1;
+    Scope scope = parseOrRefuse(request, code, frame, parts, offset + length - parts);
+    if (scope == Scope.REFUSED) {
+      return;
+    }
     long groupNumber = groupOf(request, code, frame);
-    request.isCoordinated = code == ClientCommand.TXN && spansPartitions;
+    boolean spansPartitions = scope == Scope.CROSS_PARTITION;
+    request.isCoordinated = spansPartitions;
     if (frame.getLong(payload) != groupNumber) {
       answers.error(request, "WRONG_GROUP: the key is in group " + groupNumber);
       return;
@@ -262,9 +280,9 @@ public final class KeyRequests implements CommandHandler {
       readAcross(request, transaction.clauses(), offset, length); // a retry reads again
       return;
     }
-    GroupService group = routes.lead(request, groupNumber, false, frame, offset, length);
+    GroupService group = routes.get(groupNumber);
     int entry = payload + Long.BYTES; // the frame has the entry's payload behind the group
-    if (group == null
+    if (routes.dispatch(request, group, false, frame, offset, length) != Route.HERE
         || isAnswered(request, group, frame, entry)
         || (!spansPartitions && needsLostKey(request, group, code, frame))) {
       return;
@@ -325,16 +343,20 @@ public final class KeyRequests implements CommandHandler {
   private void longTransaction(Request request, ByteBuffer frame, int offset, int length) {
     int payload = offset + PAYLOAD;
     if (answers.refuses(request, LongTxn.problem(frame, payload, length - PAYLOAD))
-        || answers.refuses(request, parse(ClientCommand.GET, frame, payload, LongTxn.PARTS))) {
+        || parseOrRefuse(request, ClientCommand.GET, frame, payload, LongTxn.PARTS)
+            == Scope.REFUSED) {
       return;
     }
     long number = groupOf(request, ClientCommand.GET, frame);
     boolean isPrefetch = request.command == ClientCommand.PREFETCH_TXN;
-    GroupService group = routes.lead(request, number, isPrefetch, frame, offset, length);
-    if (group != null && isPrefetch) {
+    GroupService group = routes.get(number);
+    if (routes.dispatch(request, group, isPrefetch, frame, offset, length) != Route.HERE) {
+      return;
+    }
+    if (isPrefetch) {
       boolean isDone = services.prefetch(group, frame, payload);
       answers.empty(request, isDone ? ClientAnswer.OK : ClientAnswer.NOT_FOUND);
-    } else if (group != null) {
+    } else {
       ByteBuffer entry = LongTransaction.payloadOf(frame, payload, maxValueBytes);
       proposal.set(EntryCodec.COMMAND, entry, 0, entry.capacity());
       group.writes().add(request, proposal, growth.none());
@@ -370,18 +392,11 @@ public final class KeyRequests implements CommandHandler {
 
   /** A read like any other, with the whole payload in the place of a key. */
   private void readGroup(Request request, ByteBuffer frame, int offset, int length) {
-    GroupService group = routes.leadNamed(request, true, frame, offset, length);
-    if (group != null) {
+    GroupService group = routes.findOrRefuse(request, frame, offset);
+    if (group != null
+        && routes.dispatch(request, group, true, frame, offset, length) == Route.HERE) {
       group.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
     }
-  }
-
-  private @Nullable String parseInSession(ByteBuffer frame, int payload, int length) {
-    String problem = problemOfCommand(frame, payload, length);
-    int parts = payload + COMMAND_HEAD + 1;
-    return problem != null
-        ? problem
-        : parse(frame.get(parts - 1) & 0xFF, frame, parts, payload + length - parts);
   }
 
   /** The error for a COMMAND, up to the code of its operation; null if there is none. */
@@ -404,22 +419,30 @@ public final class KeyRequests implements CommandHandler {
             + code;
   }
 
-  /** Returns the error for the client, or null. */
-  private @Nullable String parse(int code, ByteBuffer frame, int offset, int length) {
-    if (code != ClientCommand.TXN) {
-      spansPartitions = false;
-      return operation.parse(code, frame, offset, length, maxValueBytes);
+  /** Parses an operation into {@link #operation}, or a TXN into {@link #transaction}. */
+  private Scope parseOrRefuse(Request request, int code, ByteBuffer frame, int offset, int length) {
+    boolean isTransaction = code == ClientCommand.TXN;
+    String problem =
+        isTransaction
+            ? transaction.parse(frame, offset, length)
+            : operation.parse(code, frame, offset, length, maxValueBytes);
+    if (answers.refuses(request, problem)) {
+      return Scope.REFUSED;
     }
-    String problem = transaction.parse(frame, offset, length);
-    return problem == null ? partitionsProblem(transaction.clauses()) : problem;
+    return isTransaction ? scopeOrRefuse(request, transaction.clauses()) : Scope.ONE_PARTITION;
   }
 
-  /** Sets {@link #spansPartitions}; returns the error for the client, or null. */
-  private @Nullable String partitionsProblem(Clauses clauses) {
-    spansPartitions = clauses.secondGroup(placement) != 0;
-    if (!spansPartitions) {
-      return null;
+  private Scope scopeOrRefuse(Request request, Clauses clauses) {
+    if (clauses.secondGroup(placement) == 0) {
+      return Scope.ONE_PARTITION;
     }
+    return answers.refuses(request, crossPartitionProblem(clauses))
+        ? Scope.REFUSED
+        : Scope.CROSS_PARTITION;
+  }
+
+  /** The error for a transaction with keys of several partitions; null if it may run. */
+  private @Nullable String crossPartitionProblem(Clauses clauses) {
     if (clauses.count() > Clauses.MOST
         && !(clauses.isReadOnly() && maps.map().policy().crossPartitionTransactions())) {
       return clauses.groupsProblem(placement);

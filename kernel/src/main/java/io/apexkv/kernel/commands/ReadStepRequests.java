@@ -5,6 +5,7 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.Histories;
+import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.ReadPage;
@@ -52,8 +53,9 @@ public final class ReadStepRequests implements CommandHandler {
       answers.empty(request, ClientAnswer.OK);
       return true;
     }
-    GroupService group = routes.leadNamed(request, true, frame, offset, length);
-    if (group == null) {
+    GroupService group = routes.findOrRefuse(request, frame, offset);
+    if (group == null
+        || routes.dispatch(request, group, true, frame, offset, length) != Route.HERE) {
       return true;
     }
     ReadSet set = sets.find(step.id());

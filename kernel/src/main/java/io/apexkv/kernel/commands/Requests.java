@@ -81,7 +81,8 @@ public final class Requests implements PeerReceiver, Retry {
     }
     boolean anyOrder = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0;
     connection.isOfLibrary = anyOrder;
-    begin(origin, anyOrder ? 0 : ++connection.orderedRequests, 0, frame, offset, length);
+    long answerNumber = anyOrder ? 0 : ++connection.orderedRequests;
+    request.begin(clock.nowNanos(), origin, answerNumber, frame, offset, length);
     if (answers.refuses(request, ClientFrame.flagsProblem(frame, offset))) {
       return;
     }
@@ -125,7 +126,8 @@ public final class Requests implements PeerReceiver, Retry {
         }
       } else if (isNew(peer, forward, Forward.receiverBoot(buffer, body))
           && admission.connection(-peer) != null) {
-        begin(-peer, forward, PeerFrame.term(buffer, offset), buffer, frame, frameBytes);
+        request.begin(clock.nowNanos(), -peer, forward, buffer, frame, frameBytes);
+        request.term = PeerFrame.term(buffer, offset);
         request.stream = Forward.stream(buffer, body);
         if (!answers.refuses(request, fencingError(PeerFrame.usersIndex(buffer, offset)))) {
           handle(buffer, frame, frameBytes);
@@ -161,21 +163,6 @@ public final class Requests implements PeerReceiver, Retry {
       request.hasWaited = true;
       handle(frame, 0, length);
     }
-  }
-
-  private void begin(
-      long origin, long answerNumber, long term, ByteBuffer frame, int offset, int length) {
-    request.origin = origin;
-    request.answerNumber = answerNumber;
-    request.term = term;
-    request.stream = 0;
-    request.isCoordinated = false;
-    request.sequence = ClientFrame.sequence(frame, offset);
-    request.command = ClientFrame.command(frame, offset);
-    request.bytes = length;
-    request.startedNanos = clock.nowNanos();
-    request.keyHash = 0;
-    request.hasWaited = false;
   }
 
   private void handle(ByteBuffer frame, int offset, int length) {

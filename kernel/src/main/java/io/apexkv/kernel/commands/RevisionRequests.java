@@ -12,6 +12,7 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.ReplicaReads;
+import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.KeySpan;
@@ -97,8 +98,8 @@ public final class RevisionRequests implements CommandHandler {
     if (replicaReads.takeMvcc(request, frame, offset, length)) {
       return;
     }
-    GroupService group = routes.lead(request, RevisionKeys.GROUP, true, frame, offset, length);
-    if (group != null) {
+    GroupService group = routes.get(RevisionKeys.GROUP);
+    if (routes.dispatch(request, group, true, frame, offset, length) == Route.HERE) {
       group.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
     }
   }
@@ -126,8 +127,8 @@ public final class RevisionRequests implements CommandHandler {
       addRead(request, frame, offset, length);
       return;
     }
-    GroupService group = routes.lead(request, RevisionKeys.GROUP, false, frame, offset, length);
-    if (group == null
+    GroupService group = routes.get(RevisionKeys.GROUP);
+    if (routes.dispatch(request, group, false, frame, offset, length) != Route.HERE
         || keys.isAnswered(request, group, head, 0)
         || answers.refuses(request, LostKeys.errorOf(group.state().engine(), parsed))
         || answers.refuses(request, rejectionReason(group))) {

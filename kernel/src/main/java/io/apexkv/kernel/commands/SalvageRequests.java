@@ -48,7 +48,7 @@ public final class SalvageRequests implements CommandHandler {
       salvage.spans().forEach(copies::giveUp);
       answers.index(request, 0);
     } else {
-      GroupService group = routes.named(request, frame, offset);
+      GroupService group = routes.findOrRefuse(request, frame, offset);
       if (group != null && !answers.refuses(request, propose(group, salvage))) {
         answers.index(request, group.raft().view().lastIndex());
       }

@@ -12,6 +12,7 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.MemoryDemand;
@@ -101,14 +102,14 @@ public final class SessionRequests implements CommandHandler {
       return;
     }
     int window = frame.getInt(offset + PAYLOAD + 8);
-    GroupService named = routes.named(request, frame, offset);
-    if (named == null || isRateLimited(request, named)) {
+    GroupService group = routes.findOrRefuse(request, frame, offset);
+    if (group == null
+        || isRateLimited(request, group)
+        || routes.dispatch(request, group, false, frame, offset, length) != Route.HERE) {
       return;
     }
-    GroupService group = routes.lead(request, named.number(), false, frame, offset, length);
-    int atMost = group == null ? 0 : group.newSessions().atMost(id);
-    if (group != null
-        && !answers.refuses(request, group.newSessions().rejectionReason(atMost, id))) {
+    int atMost = group.newSessions().atMost(id);
+    if (!answers.refuses(request, group.newSessions().rejectionReason(atMost, id))) {
       int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());
       long salt = id == 0 ? group.newSessions().salt() : group.newSessions().saltOf(id);
       LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);
@@ -140,8 +141,9 @@ public final class SessionRequests implements CommandHandler {
           request, "MALFORMED: CLOSE_SESSION has a payload of 16 bytes: group and session");
       return;
     }
-    GroupService group = routes.leadNamed(request, false, frame, offset, length);
-    if (group != null) {
+    GroupService group = routes.findOrRefuse(request, frame, offset);
+    if (group != null
+        && routes.dispatch(request, group, false, frame, offset, length) == Route.HERE) {
       proposal.set(EntryCodec.CLOSE_SESSION, frame, offset + PAYLOAD + 8, LogEntry.CLOSE_BYTES);
       group.writes().add(request, proposal, new MemoryDemand());
     }

@@ -6,6 +6,7 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.LostKeys;
+import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.state.KeySet;
@@ -59,8 +60,9 @@ public final class TxnStepRequests implements CommandHandler {
       answers.error(request, "MALFORMED: this is no step of two-phase commit");
       return true;
     }
-    GroupService group = routes.leadNamed(request, false, frame, offset, length);
-    if (group == null) {
+    GroupService group = routes.findOrRefuse(request, frame, offset);
+    if (group == null
+        || routes.dispatch(request, group, false, frame, offset, length) != Route.HERE) {
       return true;
     }
     int step = TxnStep.step(frame, entry);

@@ -8,6 +8,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
+import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.users.UserCodec;
@@ -82,11 +83,9 @@ public final class UserRequests implements CommandHandler {
               : "MALFORMED: SET_USERS has a version and a table of users");
       return;
     }
-    GroupService leader =
-        answers.refuses(request, life.isServing() ? null : life.refusal())
-            ? null
-            : routes.lead(request, ClusterMap.GROUP, false, frame, offset, length);
-    if (leader == null) {
+    GroupService leader = routes.get(ClusterMap.GROUP);
+    if (answers.refuses(request, life.isServing() ? null : life.refusal())
+        || routes.dispatch(request, leader, false, frame, offset, length) != Route.HERE) {
       return;
     }
     users.refresh();

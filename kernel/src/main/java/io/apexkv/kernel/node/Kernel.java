@@ -1,5 +1,9 @@
 package io.apexkv.kernel.node;
 
+import static io.apexkv.kernel.node.FlushSteps.NO_TIMER;
+import static io.apexkv.kernel.node.FlushSteps.always;
+import static io.apexkv.kernel.node.FlushSteps.untilShutdown;
+
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Compatibility;
@@ -104,6 +108,7 @@ public final class Kernel implements Inputs {
   private final ClockOffsetSaver clocks;
   private final PeerEvents peers;
   private final LogEndCheckpoint logEnd = new LogEndCheckpoint();
+  private final FlushSteps steps;
 
   private @Nullable HaltReason haltReason;
   private String haltMessage = "";
@@ -149,9 +154,39 @@ public final class Kernel implements Inputs {
             repairs,
             storage.diskSpace);
     peers = new PeerEvents(node, storage, raft, clients, replicas, repair, cluster, frontend);
+    steps = steps();
     for (int group = 0; group <= config.groups(); group++) {
       replicas.maker.group(group);
     }
+  }
+
+  /** What a flush does once the log is recovered. The comments give the reasons for the order. */
+  private FlushSteps steps() {
+    return new FlushSteps(
+        cluster.ending,
+        // Probes and POSITION get a peer's credit before any data.
+        untilShutdown(peers::flush, peers.links::nextDeadlineNanos),
+        untilShutdown(cluster.rollbackGuard::flush, cluster.rollbackGuard::nextDeadlineNanos),
+        untilShutdown(now -> logEnd.flush(now, wal.notes()), logEnd::nextDeadlineNanos),
+        // Raft's timers decide who leads, before any request is routed.
+        always(this::fireTimers, engines::nextDeadlineNanos),
+        always(_ -> frontend.serve(host), frontend::nextDeadlineNanos),
+        // Applied entries have changed the use of disk and memory.
+        always(this::measureSpace, NO_TIMER),
+        always(clocks::flush, clocks::nextDeadlineNanos),
+        untilShutdown(_ -> shutDownIfDrained(), NO_TIMER),
+        // These append entries or change replicas, so they precede the log's batch.
+        untilShutdown(repair.logDoubt::flush, NO_TIMER),
+        untilShutdown(_ -> parking.flush(), NO_TIMER),
+        untilShutdown(
+            this::followMapAndRepair,
+            () -> Math.min(cluster.membership.nextDeadlineNanos(), repair.nextDeadlineNanos())),
+        // The log gets the disk before snapshots do.
+        always(this::write, () -> storage.nextDeadlineNanos(clock.nowNanos())),
+        // Raft has all its inputs now. Pieces of snapshots get the credit that appends leave.
+        always(groups::send, groups::nextDeadlineNanos),
+        untilShutdown(_ -> endDoubt(), NO_TIMER),
+        always(raft.transfers::flush, raft.transfers::nextDeadlineNanos));
   }
 
   @Override
@@ -281,7 +316,8 @@ public final class Kernel implements Inputs {
         clients.forwards.expire();
         storage.diskSpace.flush(nowNanos);
       } else {
-        act(clock.nowNanos());
+        time.beginFlush();
+        steps.run(clock.nowNanos());
       }
     }
     traces.emit(host);
@@ -296,18 +332,14 @@ public final class Kernel implements Inputs {
     cluster.gossip.flush(nowNanos, host);
   }
 
-  private void act(long nowNanos) {
-    time.beginFlush();
-    if (!cluster.ending.hasBegun()) {
-      peers.flush(nowNanos);
-      cluster.rollbackGuard.flush(nowNanos);
-      logEnd.flush(nowNanos, wal.notes());
-    }
+  private void fireTimers(long nowNanos) {
     cluster.membership.saveFence();
     groups.time(nowNanos, clock.wallMillis());
     engines.time(nowNanos);
     raft.lags.flush(nowNanos, groups, wal.mostKeptBytes());
-    frontend.serve(host);
+  }
+
+  private void measureSpace(long nowNanos) {
     storage.diskSpace.flush(nowNanos);
     storage.slabs.setUnloadedBytes(storage.snapshots.unloadedBytes());
     wal.dataBytes(
@@ -315,17 +347,16 @@ public final class Kernel implements Inputs {
             * config.memory().chunkBytes());
     groups.setMemoryIsShort(storage.lsm.isMemoryLow());
     noteOverflow(nowNanos);
-    clocks.flush(nowNanos);
+  }
+
+  private void shutDownIfDrained() {
     boolean isDrained = life.state() == NodeState.STOPPING && clients.isIdle();
-    if (isDrained && !cluster.ending.hasBegun() && !groups.isAnyHandingOver()) {
+    if (isDrained && !groups.isAnyHandingOver()) {
       cluster.ending.begin();
     }
-    if (!cluster.ending.hasBegun()) {
-      repair.logDoubt.flush(nowNanos);
-      parking.flush();
-      followMap(nowNanos);
-      repair.flush(nowNanos);
-    }
+  }
+
+  private void write(long nowNanos) {
     if (wal.idle()) {
       groups.stage(raft.log);
       wal.submit();
@@ -336,13 +367,12 @@ public final class Kernel implements Inputs {
     cluster.ending.flush();
     storage.snapshots.flush(nowNanos);
     frontend.refreshGroupZero(); // its snapshot may have been loaded
-    groups.send(nowNanos);
-    if (!cluster.ending.hasBegun()
-        && wal.notes().isInDoubt()
-        && !groups.isAny(GroupView::isInDoubt)) {
+  }
+
+  private void endDoubt() {
+    if (wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
       wal.notes().endDoubt();
     }
-    raft.transfers.flush(nowNanos);
   }
 
   private void noteOverflow(long nowNanos) {
@@ -356,13 +386,14 @@ public final class Kernel implements Inputs {
     }
   }
 
-  private void followMap(long nowNanos) {
+  private void followMapAndRepair(long nowNanos) {
     String problem = cluster.membership.problem();
     if (problem.isEmpty()) {
       cluster.membership.flush(nowNanos);
     } else {
       cluster.ending.begin(HaltReason.WRONG_IDENTITY, problem);
     }
+    repair.flush(nowNanos);
   }
 
   @Override
@@ -376,21 +407,7 @@ public final class Kernel implements Inputs {
     if (time.isFlushRequested()) {
       return clock.nowNanos();
     }
-    long deadline = Math.min(groups.nextDeadlineNanos(), frontend.nextDeadlineNanos());
-    deadline = Math.min(deadline, storage.nextDeadlineNanos(clock.nowNanos()));
-    deadline = Math.min(deadline, raft.transfers.nextDeadlineNanos());
-    deadline = Math.min(deadline, repair.stateRepair.nextDeadlineNanos());
-    deadline =
-        Math.min(
-            deadline, Math.min(cluster.gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
-    if (!cluster.ending.hasBegun()) {
-      deadline = Math.min(deadline, repair.nextDeadlineNanos());
-      deadline = Math.min(deadline, cluster.membership.nextDeadlineNanos());
-      deadline = Math.min(deadline, cluster.rollbackGuard.nextDeadlineNanos());
-      deadline = Math.min(deadline, logEnd.nextDeadlineNanos());
-      deadline = Math.min(deadline, peers.links.nextDeadlineNanos());
-    }
-    return Math.min(deadline, engines.nextDeadlineNanos());
+    return Math.min(steps.nextDeadlineNanos(), cluster.gossip.nextDeadlineNanos());
   }
 
   @Override

@@ -118,9 +118,10 @@ final class RepairSubsystem {
   }
 
   long nextDeadlineNanos() {
-    return Math.min(
-        Math.min(scrubs.nextDeadlineNanos(), copies.nextDeadlineNanos()),
-        Math.min(ranges.nextDeadlineNanos(), salvages.nextDeadlineNanos()));
+    long deadline = Math.min(scrubs.nextDeadlineNanos(), copies.nextDeadlineNanos());
+    deadline =
+        Math.min(deadline, Math.min(ranges.nextDeadlineNanos(), salvages.nextDeadlineNanos()));
+    return Math.min(deadline, stateRepair.nextDeadlineNanos());
   }
 
   /** The corrupt ranges of all local replicas and quorum copies, the lost ranges first. */

@@ -1,7 +1,7 @@
 /**
  * A whole server. {@link io.apexkv.kernel.node.Kernel} builds the subsystems, dispatches inputs to
  * them, and orders a <em>flush</em>: the end of a batch of inputs, and the only time at which a
- * kernel acts on its host.
+ * kernel acts on its host. {@code FlushSteps} runs its steps, and gives the next deadline.
  *
  * <ul>
  *   <li><b>Wiring.</b> Each {@code ...Subsystem} constructs its own parts. No part knows its

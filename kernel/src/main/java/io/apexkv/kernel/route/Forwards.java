@@ -96,7 +96,7 @@ public final class Forwards implements RequestRerouter {
   }
 
   /** Takes over a request: it is sent now, or waits for a leader. */
-  void add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
+  Route add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
     ForwardLine line = line(group);
     follow(line);
     ForwardedRequest forward = begin(request, group, read, keep(request, frame, offset, length));
@@ -108,9 +108,10 @@ public final class Forwards implements RequestRerouter {
     } else {
       recycle(forward);
       answers.error(request, "BUSY: too many requests wait for a leader");
-      return;
+      return Route.ANSWERED;
     }
     admission.admit(request);
+    return Route.FORWARDED;
   }
 
   @Override

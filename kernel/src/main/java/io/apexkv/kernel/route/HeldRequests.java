@@ -165,11 +165,11 @@ public final class HeldRequests {
   /**
    * @param read whether the request needs no log space
    */
-  void add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
+  Route add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
     int copy = kept.isNearlyFull() ? KeptFrames.NONE : kept.add(frame, offset, length);
     if (copy == KeptFrames.NONE) {
       answers.error(request, "BUSY: too many requests wait at the leader");
-      return;
+      return Route.ANSWERED;
     }
     Line line = lines.get(group);
     if (line == null) {
@@ -191,6 +191,7 @@ public final class HeldRequests {
     line.ofLane.put(lane(request), line.ofLane.get(lane(request)) + 1);
     admission.admit(request);
     admission.hold(request.origin, kept.memoryBytes(copy));
+    return Route.HELD;
   }
 
   /** Handles the requests whose turn has come. */

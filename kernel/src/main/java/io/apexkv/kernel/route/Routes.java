@@ -59,8 +59,8 @@ public final class Routes {
     return number == ClusterMap.GROUP ? null : groups.find(number);
   }
 
-  /** The service of the group named first in a frame's payload; else answers with an error. */
-  public @Nullable GroupService named(Request request, ByteBuffer frame, int offset) {
+  /** Finds the group that a frame's payload names first, or answers with an error. */
+  public @Nullable GroupService findOrRefuse(Request request, ByteBuffer frame, int offset) {
     long number = frame.getLong(offset + ClientFrame.HEADER_BYTES);
     GroupService named = group(number);
     if (named == null) {
@@ -69,28 +69,25 @@ public final class Routes {
     return named;
   }
 
-  /** {@link #lead} for a {@link #named} group. */
-  public @Nullable GroupService leadNamed(
-      Request request, boolean read, ByteBuffer frame, int offset, int length) {
-    GroupService named = named(request, frame, offset);
-    return named == null ? null : lead(request, named.number(), read, frame, offset, length);
+  /** The service of a group that exists, wherever that is led. */
+  public GroupService get(long number) {
+    return groups.get(number);
   }
 
   /**
-   * The group's service, if it leads here and now; else null, and the request was taken care of.
+   * Holds, forwards or answers a request, unless it can be served here and now.
    *
-   * @param number of a group that exists
    * @param read whether the request changes nothing
    */
-  public @Nullable GroupService lead(
-      Request request, long number, boolean read, ByteBuffer frame, int offset, int length) {
+  public Route dispatch(
+      Request request, GroupService group, boolean read, ByteBuffer frame, int offset, int length) {
+    long number = group.number();
     // Requests that wait for a locked key must not keep out the step that unlocks it.
     if (!admission.hasRoom(request) && !TxnStep.unlocks(frame, offset)) {
       traces.add(Trace.BUSY, number, request.origin, admission.pendingBytes());
       answers.error(request, admission.refusal());
-      return null;
+      return Route.ANSWERED;
     }
-    GroupService group = groups.get(number);
     group.settleDeposed();
     boolean needsRoom = !read && request.command != ClientCommand.TRANSFER_LEADER;
     admission.noteArrival(request, needsRoom && group.raft().isLeader());
@@ -101,17 +98,17 @@ public final class Routes {
       answers.error(request, lost);
     } else if (held.hasEarlier(request, number) && !request.isQuestion()) {
       // A replica's READ_INDEX is exempt: it is not ordered after any client's write.
-      held.add(request, number, !needsRoom, frame, offset, length);
+      return held.add(request, number, !needsRoom, frame, offset, length);
     } else if (request.ordered()) {
       if (group.raft().leadsUpToDate() && (held.isReleasing() || !forwards.isWaiting(number))) {
         return inTurn(request, group, needsRoom, frame, offset, length);
       }
       forwards.allowStreams(maps.map().policy().crossPartitionTransactions());
-      forwards.add(request, number, read, frame, offset, length);
+      return forwards.add(request, number, read, frame, offset, length);
     } else if (life.state() == NodeState.RECOVERING) {
       answers.error(request, life.refusal());
     } else if (group.raft().leadershipTransfer().holdsRequests()) {
-      held.add(request, number, !needsRoom, frame, offset, length);
+      return held.add(request, number, !needsRoom, frame, offset, length);
     } else if (leadsFor(request, group.raft())) {
       return inTurn(request, group, needsRoom, frame, offset, length);
     } else if (request.forwarded() || maps.address(group.raft().leaderNode()).isEmpty()) {
@@ -119,11 +116,11 @@ public final class Routes {
     } else {
       answers.text(request, ClientAnswer.REDIRECT, maps.address(group.raft().leaderNode()));
     }
-    return null;
+    return Route.ANSWERED;
   }
 
-  /** The group, unless the request has to wait for log capacity or a locked key. */
-  private @Nullable GroupService inTurn(
+  /** Holds a request if it has to wait for log capacity or a locked key. */
+  private Route inTurn(
       Request request,
       GroupService group,
       boolean needsRoom,
@@ -133,10 +130,9 @@ public final class Routes {
     if ((needsRoom && held.mustWait(group, length))
         || (needsRoom && !request.isCoordinated && held.meetsHold(group, frame, offset, length))
         || held.meetsLock(request, group, frame, offset, length)) {
-      held.add(request, group.number(), !needsRoom, frame, offset, length);
-      return null;
+      return held.add(request, group.number(), !needsRoom, frame, offset, length);
     }
-    return group;
+    return Route.HERE;
   }
 
   /**

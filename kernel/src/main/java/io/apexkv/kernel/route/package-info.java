@@ -1,8 +1,9 @@
 /**
- * Finds the leader of a request's group, or waits for one. {@code Routes} decides:
+ * Finds the leader of a request's group, or waits for one. {@code Routes} decides on a {@code
+ * Route}:
  *
  * <pre>
- *   led here                    the caller gets the group
+ *   led here                    the caller serves it
  *   led here, but no capacity   HeldRequests
  *   led elsewhere, or nowhere   Forwards, or a REDIRECT if the client wants that
  *   a read for this replica     ReplicaReads
