@@ -57,19 +57,22 @@ public record CoveredWork(
       implements LoaderTask<Outcome> {
     @Override
     public Outcome get() {
-
       Run run = new Run(Features.plan(Variants.parseRecipe(recipe)), kernels, off);
       AbstractStates states = new AbstractStates(run.world());
-      RunResult result = run.run();
-
-      result = twice ? Determinism.confirm(result, kernels, off) : result;
-      if (result.passed() && result.undecided()) { // as a failure, it keeps its recipe
-        result = result.failing(KernelWork.UNDECIDED, "a history checker exceeded its budget");
-      }
-      Totals one = Totals.of(seed, result, Features.MARKS);
-      one.count("runsTwice", twice ? 1 : 0);
-      return new Outcome(one, states.feedback());
+      return new Outcome(judge(seed, run.run(), twice, kernels, off), states.feedback());
     }
+  }
+
+  /** The totals of a run whose plan has a recipe. */
+  static Totals judge(
+      long seed, RunResult first, boolean twice, SubjectFactory kernels, Set<String> off) {
+    RunResult result = twice ? Determinism.confirm(first, kernels, off) : first;
+    if (result.passed() && result.undecided()) { // as a failure, it keeps its recipe
+      result = result.failing(KernelWork.UNDECIDED, "a history checker exceeded its budget");
+    }
+    Totals one = Totals.of(seed, result, Features.MARKS);
+    one.count("runsTwice", twice ? 1 : 0);
+    return one;
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class SeedSet implements Serializable {
     return seeds;
   }
 
-  void add(long first, long last) {
+  public void add(long first, long last) {
     if (first > last) {
       throw new IllegalArgumentException("the range " + first + ".." + last + " is empty");
     }

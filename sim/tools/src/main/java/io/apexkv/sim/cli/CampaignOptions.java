@@ -74,7 +74,10 @@ final class CampaignOptions {
 
   /** Whether seeds are to run. */
   boolean hasSeeds() {
-    return seeds.isPresent() || minutes.isPresent() || search.isCorpusOnly();
+    return seeds.isPresent()
+        || minutes.isPresent()
+        || search.isCorpusOnly()
+        || search.revision().isPresent();
   }
 
   boolean isMerge() {

@@ -43,8 +43,8 @@ final class CampaignProgress {
   private long simulatedNanos;
   private String coverage = "";
 
-  CampaignProgress(PrintWriter out, long seeds, long maxNanos) {
-    this(out, StandardError.isTerminal(), System::nanoTime, seeds, maxNanos);
+  CampaignProgress(PrintWriter out, LongSupplier clock, long seeds, long maxNanos) {
+    this(out, StandardError.isTerminal(), clock, seeds, maxNanos);
   }
 
   /**

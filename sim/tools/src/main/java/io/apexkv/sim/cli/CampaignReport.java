@@ -216,7 +216,7 @@ final class CampaignReport {
   }
 
   /** Writes every failed seed; only its number if {@link Totals} kept no details. */
-  private static void failures(JsonGenerator json, Totals totals) {
+  static void failures(JsonGenerator json, Totals totals) {
     List<FailedSeed> known = totals.failures();
     json.writeArrayPropertyStart("failures");
     for (FailedSeed failure : known) {
@@ -246,7 +246,7 @@ final class CampaignReport {
     json.writeEndArray();
   }
 
-  private static void strings(JsonGenerator json, String name, List<String> strings) {
+  static void strings(JsonGenerator json, String name, List<String> strings) {
     json.writeArrayPropertyStart(name);
     strings.forEach(json::writeString);
     json.writeEndArray();

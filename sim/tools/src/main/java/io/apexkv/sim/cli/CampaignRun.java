@@ -64,7 +64,7 @@ final class CampaignRun {
    */
   boolean run(CampaignSummary wanted, BiFunction<Long, Totals, Workers> workers)
       throws IOException, InterruptedException {
-    long fresh = SEEDS_APART * new SecureRandom().nextInt(1, BEGINNINGS);
+    long fresh = freshSeed();
     if (!options.isPersistent()) {
       return run(wanted, Optional.empty(), fresh, workers);
     }
@@ -110,9 +110,12 @@ final class CampaignRun {
     }
     CampaignProgress progress =
         new CampaignProgress(
-            line.getErr(), asked.isPresent() ? seeds.left() : CampaignProgress.UNLIMITED, maxNanos);
+            line.getErr(),
+            System::nanoTime,
+            asked.isPresent() ? seeds.left() : CampaignProgress.UNLIMITED,
+            maxNanos);
     CampaignMonitor watch =
-        new CampaignMonitor(plans(before), folder, seeds, progress, failuresOut());
+        new CampaignMonitor(plans(before), folder, seeds, progress, failuresOut(line, json));
     // With a time limit, only the first seed is sure to run.
     long sure = maxNanos == CampaignProgress.UNLIMITED ? range.last() : range.first();
     Workers ready = workers.apply(Determinism.firstTwice(range.first(), sure), before.totals());
@@ -147,8 +150,13 @@ final class CampaignRun {
     }
   }
 
+  /** The start of a range that no other campaign has. */
+  static long freshSeed() {
+    return SEEDS_APART * new SecureRandom().nextInt(1, BEGINNINGS);
+  }
+
   private void printFailures(CampaignSummary summary) {
-    PrintWriter out = failuresOut();
+    PrintWriter out = failuresOut(line, json);
     for (FailedSeed failure : summary.totals().failures()) {
       out.print(Reports.failure(failure, summary.replayOptions()));
       out.print(plans(summary).line(failure.seed()));
@@ -161,7 +169,7 @@ final class CampaignRun {
   }
 
   /** Discards the failure text in JSON mode, because the JSON includes the failures. */
-  private PrintWriter failuresOut() {
+  static PrintWriter failuresOut(CommandLine line, boolean json) {
     return json ? new PrintWriter(Writer.nullWriter()) : line.getOut();
   }
 

@@ -9,6 +9,7 @@ import io.apexkv.sim.campaign.KernelWork;
 import io.apexkv.sim.campaign.PlanOptions;
 import io.apexkv.sim.campaign.SeedWork;
 import io.apexkv.sim.campaign.Totals;
+import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.search.Corpus;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +25,9 @@ final class SearchOptions {
 
   /** The cost limit of a corpus. It then has about as many events as 50 plain seeds. */
   private static final long CORPUS_COST = 30_000_000;
+
+  /** The corpus begins with the plans that cover most for their cost. */
+  private static final int FIRST_PLANS = 8;
 
   private static final String HEADER =
       """
@@ -42,7 +46,7 @@ final class SearchOptions {
       names = CORPUS,
       description =
           "Runs the built-in regression corpus, and reports its branch coverage. With --search, the"
-              + " search starts from that corpus.")
+              + " search starts from that corpus. With --changed, its first plans run first.")
   private boolean usesCorpus;
 
   @Option(
@@ -53,13 +57,33 @@ final class SearchOptions {
               + " folders of searches.")
   private Optional<Path> target = Optional.empty();
 
+  @Option(
+      names = ChangedRun.OPTION,
+      paramLabel = "REVISION",
+      arity = "0..1",
+      fallbackValue = "HEAD",
+      description =
+          "Runs the plans that exercise the code that differs from a git revision, until one"
+              + " fails. Takes 3 CPU minutes, or --minutes or --seeds. Default revision: HEAD.")
+  private Optional<String> revision = Optional.empty();
+
+  /** The revision of {@code --changed}. */
+  Optional<String> revision() {
+    return revision;
+  }
+
+  /** The plans with which {@code --changed} begins. */
+  List<SwarmConfig> firstPlans() {
+    return usesCorpus ? Corpus.packaged().subList(0, FIRST_PLANS) : List.of();
+  }
+
   /** Whether the campaign runs the corpus and nothing else. */
   boolean isCorpusOnly() {
-    return usesCorpus && !searches;
+    return usesCorpus && !searches && revision.isEmpty();
   }
 
   void refuseCombinations(CommandLine line) {
-    for (String option : List.of(SEARCH, CORPUS)) {
+    for (String option : List.of(SEARCH, CORPUS, ChangedRun.OPTION)) {
       WrongUse.alone(
           line,
           option,
@@ -77,7 +101,11 @@ final class SearchOptions {
           PlanOptions.VARIANT,
           PlanOptions.FOCUS);
     }
-    if (!searches) {
+    if (revision.isPresent()) {
+      WrongUse.alone(line, ChangedRun.OPTION, SEARCH, CampaignOptions.DIR, CampaignOptions.SPARK);
+      WrongUse.alone(
+          line, ChangedRun.OPTION, PageFile.OPTION, ShrinkOptions.SECONDS, ShrinkOptions.RUNS);
+    } else if (!searches) {
       WrongUse.alone(line, CORPUS, CampaignOptions.SEEDS, CampaignOptions.MINUTES);
     } else if (!WrongUse.isGiven(line, CampaignOptions.SEEDS)) {
       WrongUse.needs(line, SEARCH, CampaignOptions.MINUTES);

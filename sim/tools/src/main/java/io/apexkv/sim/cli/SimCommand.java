@@ -69,6 +69,7 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
+      "  ./apex sim --changed         before a commit: plans for the changed code",
       "  ./apex sim --seeds 1..200    a campaign",
       "  ./apex sim --minutes 60 --dir night",
       "                               an hour of new seeds; the same line resumes it",
@@ -97,6 +98,7 @@ public final class SimCommand implements Callable<Integer> {
 
   private final SubjectFactory factory;
   private final Path folder;
+  private final Installation checkout;
   private final Optional<Workers.Remote> remote;
 
   @Spec private @Nullable CommandSpec spec;
@@ -156,24 +158,26 @@ public final class SimCommand implements Callable<Integer> {
 
   /** Called by picocli. */
   public SimCommand() {
-    this(KernelSubject.FACTORY, Path.of(""));
+    this(KernelSubject.FACTORY, Path.of(""), Installation.current(), Optional.empty());
   }
 
   /** Runs campaigns on remote workers. */
   public SimCommand(Workers.Remote remote) {
-    this(KernelSubject.FACTORY, Path.of(""), Optional.of(remote));
+    this(KernelSubject.FACTORY, Path.of(""), Installation.current(), Optional.of(remote));
   }
 
   /**
    * With other kernels, for tests.
    *
-   * @param folder where scenarios are written
+   * @param folder where scenarios are written, and the checkout of {@code --changed}
    */
   SimCommand(SubjectFactory factory, Path folder) {
-    this(factory, folder, Optional.empty());
+    this(factory, folder, new Installation(folder), Optional.empty());
   }
 
-  private SimCommand(SubjectFactory factory, Path folder, Optional<Workers.Remote> remote) {
+  private SimCommand(
+      SubjectFactory factory, Path folder, Installation checkout, Optional<Workers.Remote> remote) {
+    this.checkout = checkout;
     this.remote = remote;
     this.factory = factory;
     this.folder = folder;
@@ -194,6 +198,11 @@ public final class SimCommand implements Callable<Integer> {
     try {
       if (one != null) {
         return runOne(line, one);
+      }
+      Optional<String> revision = campaign.search().revision();
+      if (revision.isPresent()) {
+        ChangedRun aimed = new ChangedRun(line, campaign, json);
+        return aimed.run(checkout, revision.get(), factory, checks.off(line)) ? PASSED : FAILED;
       }
       CampaignRun run = new CampaignRun(line, campaign, page, json);
       return (campaign.isMerge() ? run.merge() : runMany(line, run)) ? PASSED : FAILED;
@@ -229,7 +238,7 @@ public final class SimCommand implements Callable<Integer> {
     }
     if (seed == null && !campaign.hasSeeds() && !campaign.isMerge()) {
       throw WrongUse.found(
-          line, "no seeds", "--seed S, --seeds A..B, --minutes N or --merge DIR...");
+          line, "no seeds", "--changed, --seed S, --seeds A..B, --minutes N or --merge DIR...");
     }
     WrongUse.alone(line, SEED, SEEDS, MINUTES, MERGE, DIR, JOBS, SPARK);
     for (String many : List.of(SEEDS, MINUTES, MERGE)) {

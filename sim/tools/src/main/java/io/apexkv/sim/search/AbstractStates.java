@@ -9,7 +9,6 @@ import io.apexkv.sim.plan.PlanOverrides;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
-import io.apexkv.sim.world.TraceHash;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.util.ArrayList;
@@ -34,9 +33,6 @@ public final class AbstractStates implements WorldObserver {
 
   /** A mark counts as a new state at 1, 4, 16 and this many hits: more hits are more chances. */
   private static final int MAX_MARK_HITS = 64;
-
-  // The cost model, fitted to the CPU time of runs.
-  private static final int BASE_COST = 35_000;
 
   private enum LogRelation {
     EQUAL,
@@ -65,8 +61,7 @@ public final class AbstractStates implements WorldObserver {
                 states.set(hash(mark, -bucket));
               }
             });
-    TraceHash trace = world.traceHash();
-    return new Feedback(states, sightings, BASE_COST + trace.cost());
+    return new Feedback(states, sightings, Feedback.cost(world));
   }
 
   @Override

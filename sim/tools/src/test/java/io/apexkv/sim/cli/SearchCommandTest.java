@@ -43,7 +43,7 @@ class SearchCommandTest {
 
   @TempDir private Path folder;
 
-  private record ForgetfulDisk() implements SubjectFactory, Serializable {
+  record ForgetfulDisk() implements SubjectFactory, Serializable {
     @Override
     public byte[] format(Config config) {
       return Sabotage.FORGETFUL_DISK.format(config);

@@ -246,7 +246,8 @@ class SimCommandTest {
         "--seed 9223372036854775808|9223372036854775808 is too large, expected at most",
         "--seed x|found --seed x, expected a whole number of 64 bits",
         "--seed 1 --seeds 1..2|found --seeds with --seed, expected one of them",
-        "--json|found no seeds, expected --seed S, --seeds A..B, --minutes N or --merge DIR...",
+        "--json|found no seeds, expected --changed, --seed S, --seeds A..B, --minutes N or --merge"
+            + " DIR...",
         "--minutes 0|found --minutes '0', expected a number above 0",
         "--minutes 1h|found --minutes '1h', expected a number above 0",
         "--minutes 1000001|and up to 1000000",

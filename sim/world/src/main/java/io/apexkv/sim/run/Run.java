@@ -38,6 +38,7 @@ public final class Run {
   private final World world;
   private final RunContext scene;
   private final List<Feature> features;
+  private Runnable afterFaults = () -> {};
 
   /**
    * @param factory makes the kernels
@@ -74,6 +75,11 @@ public final class Run {
     scene.journal().listen(watcher);
   }
 
+  /** Sets an action for the end of the fault phase. It must not change the world. */
+  public void afterFaults(Runnable action) {
+    afterFaults = action;
+  }
+
   /** What clients did and were told, so far. */
   public History history() {
     return scene.journal().history();
@@ -96,6 +102,7 @@ public final class Run {
     features.forEach(Feature::prepare);
     scene.clients().forEach(SimClient::start);
     world.runUntil(plan.safetyNanos());
+    afterFaults.run();
 
     unlessStopped(Feature::recover);
     if (scene.isStopped()) {
