@@ -216,7 +216,8 @@ final class AuthService {
    * away, so that is read with the endpoint's permissions. If the read fails, the revision is 0.
    */
   static <R> void answer(EtcdCall<R> call, Function<ResponseHeader, R> reply) {
-    call.keyspaceUnchecked()
+    call.access
+        .keyspaceUnchecked()
         .status(
             HistoryCallback.of(
                 status -> call.answer(reply.apply(call.header(status.revision()))),

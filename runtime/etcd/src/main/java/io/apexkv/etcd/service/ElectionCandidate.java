@@ -72,7 +72,7 @@ final class ElectionCandidate implements HubWatch.Listener {
     this.won = won;
     candidates = keysOf(entry.name);
     key = entry.name.concat(ByteString.copyFromUtf8("/" + Long.toString(entry.lease, 16)));
-    call.onEnd = call.onEnd.andThen(this::leave);
+    call.onEnd(this::leave);
   }
 
   /**
@@ -80,7 +80,7 @@ final class ElectionCandidate implements HubWatch.Listener {
    */
   static void begin(
       ServiceContext served, EtcdCall<?> call, Entry entry, ObjLongConsumer<KeyVersion> won) {
-    call.requireWatch(keysOf(entry.name));
+    var _ = call.access.requireWatch(keysOf(entry.name));
     if (entry.lease == 0) {
       call.keyspace()
           .grant(
@@ -190,7 +190,7 @@ final class ElectionCandidate implements HubWatch.Listener {
   /** Watches the predecessor and its own key only, so a release wakes one candidate. */
   private void waitBehind(@Nullable KeyVersion predecessor) {
     isWaiting = true;
-    HubStream stream = call.openStream(_ -> {});
+    HubStream stream = call.output.openStream(call.access.requireWatch(candidates), _ -> {});
     stream.watch(new HubWatch.Query(ownKey(), seenAt + 1, false, false), this);
     if (predecessor != null) {
       KeyInterval watched = KeyInterval.of(predecessor.key());
@@ -242,7 +242,7 @@ final class ElectionCandidate implements HubWatch.Listener {
     }
 
     void start() {
-      call.keyspaceForScan().stream(
+      call.requests.scanning().stream(
           RangeQuery.of(candidates).keysOnly().at(deletedAt),
           page -> page.forEach(this::take),
           HistoryCallback.of(found -> finish(found.revision()), this::fail));

@@ -148,14 +148,14 @@ final class EndpointMetrics {
     return call -> {
       long startNanos = served.scheduler.nanoTime();
       starts.inc();
-      call.onEnd =
+      call.onEnd(
           end -> {
             durations.observe((served.scheduler.nanoTime() - startNanos) / 1e9);
             (end.isOk()
                     ? successes
                     : handled.labelValues(type, service, name, goName(end.getCode())))
                 .inc();
-          };
+          });
     };
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.apexkv.etcd.link.ClusterAccess;
 import io.apexkv.etcd.link.MemberDirectory;
 import io.apexkv.etcd.member.LocalMember;
+import io.apexkv.etcd.service.CallAccess.Route;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.ClusterGrpc;
@@ -210,19 +211,20 @@ public final class EtcdServices {
         call -> {
           meter.accept(call);
           requireVoterUnless(isForLearners);
-          call.admit(outlastsOutages);
+          call.access.admit(outlastsOutages);
           authorize.accept(call.authorizer());
           Consumer<Q> handler = opener.apply(call);
           return request -> {
-            requireVoterUnless(!(request instanceof RangeRequest range) || range.getSerializable());
+            Route route = call.access.route(request);
+            requireVoterUnless(!(request instanceof RangeRequest) || route == Route.SERIALIZABLE);
             boolean mayBeStale =
-                request instanceof TxnRequest txn
-                    ? WriteService.isSerializable(txn)
-                    : outlastsOutages || call.renewsLeases;
+                request instanceof TxnRequest
+                    ? route == Route.SERIALIZABLE
+                    : outlastsOutages || route == Route.RENEWAL;
             if (mayBeStale) {
               handler.accept(request);
             } else {
-              call.withCurrentUsers(
+              call.access.withCurrentUsers(
                   () -> {
                     authorize.accept(call.authorizer()); // the request may come long after its call
                     handler.accept(request);

@@ -41,7 +41,7 @@ final class HashCall<R> {
    */
   void begin(long revision) {
     call.authorizer().requireRoot();
-    call.holdHistory();
+    call.requests.holdHistory();
     call.keyspace()
         .status(
             call.then(
@@ -52,7 +52,7 @@ final class HashCall<R> {
   }
 
   private void scan(long revision, HistoryStatus status) {
-    HistoryCalls leader = call.keyspaceForScan();
+    HistoryCalls leader = call.requests.scanning();
     LocalMember local = served.local;
     HistorySender replica =
         (request, then) ->

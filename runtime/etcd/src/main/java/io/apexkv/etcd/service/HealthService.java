@@ -44,9 +44,8 @@ record HealthService(ServiceContext served) {
    * serving, so it would lose its serializable reads during an outage.
    */
   void watch(StringValue service, EtcdCall<Int32Value> call) {
-    call.admit(true);
-    call.isPublic = true;
-    call.markLongLived();
+    call.access.admit(true);
+    call.access.supervise(new CallAccess.Needs.Nothing());
     call.send(Int32Value.of(service.getValue().isEmpty() ? SERVING : SERVICE_UNKNOWN));
   }
 

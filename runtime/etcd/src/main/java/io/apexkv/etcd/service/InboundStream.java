@@ -25,7 +25,7 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
 
   void setHandler(Consumer<Q> handler) {
     service = handler;
-    call.askForRequest();
+    call.output.askForRequest();
   }
 
   public void take(Q request) {
@@ -35,7 +35,7 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
           if (handler != null && !call.hasEnded()) {
             if (method.getType().clientSendsOneMessage()) {
               service = null;
-              call.reserve(request.getSerializedSize());
+              call.memory.reserve(request.getSerializedSize());
             }
             handler.accept(request);
           }
@@ -49,7 +49,7 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
           if (service != null && method.getType().clientSendsOneMessage()) {
             call.end(Status.INVALID_ARGUMENT.withDescription("apexkv: the call has no request"));
           }
-          call.onHalfClose.run();
+          call.halfClose();
         });
   }
 
@@ -65,27 +65,27 @@ public final class InboundStream<Q extends Message> implements AutoCloseable {
 
   /** Reports bytes of a stream's replies that the transport holds, with their overhead. */
   public void buffered(long bytes) {
-    call.enter(() -> call.unsent.add(bytes));
+    call.enter(() -> call.output.unsent.add(bytes));
   }
 
   /** Reports bytes that the transport holds for this stream, and perhaps for others. */
   public void buffered(SharedBytes bytes) {
-    call.enter(() -> call.unsent.hold(bytes));
+    call.enter(() -> call.output.unsent.hold(bytes));
   }
 
   /** Reports that this stream no longer holds the shared bytes. */
   public void drained(SharedBytes bytes) {
-    call.later(() -> call.unsent.release(bytes));
+    call.later(() -> call.output.unsent.release(bytes));
   }
 
   /** Reports that {@link #buffered} bytes are written or dropped; 0 for a part of a reply. */
   public void drained(long bytes) {
-    call.later(() -> call.drained(bytes));
+    call.later(() -> call.output.drained(bytes));
   }
 
   /** Signals that the transport is writable again. */
   public void ready() {
-    call.enter(call::resume);
+    call.enter(call.output::resume);
   }
 
   /** All replies are written, or the client has disconnected. Only this frees the call's memory. */

@@ -14,14 +14,12 @@ final class KeepAliveCall {
   KeepAliveCall(EtcdCall<LeaseKeepAliveResponse> call) {
     this.call = call;
     window = new RequestWindow(call);
-    call.markLongLived();
-    call.renewsLeases = true;
-    call.onAccessChange = CallerAuthorizer::requireAccess;
-    call.onHalfClose =
+    call.access.supervise(new CallAccess.Needs.Check(CallerAuthorizer::requireAccess));
+    call.onHalfClose(
         () -> {
           hasAllRequests = true;
           endIfDone();
-        };
+        });
   }
 
   void take(LeaseKeepAliveRequest request) {

@@ -3,7 +3,6 @@ package io.apexkv.etcd.service;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
-import io.apexkv.client.history.HistorySender;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.wire.ByteRange;
@@ -27,10 +26,9 @@ record LeaseAccess(EtcdCall<?> call) {
 
   /** Sends a request that the call's authorizer has allowed. */
   void submit(ClientRequest request, Completion then) {
-    HistorySender unchecked = call.keyspaceUnchecked().sender();
     RevisionRequest parsed = CallerAuthorizer.parse(request);
     if (parsed.owner() == 0 || !usesLease(parsed.clause())) {
-      unchecked.submit(request, then);
+      call.access.submitUnchecked(request, then);
       return;
     }
     ClientRequest shared = request.copyOfHistory();
@@ -44,14 +42,12 @@ record LeaseAccess(EtcdCall<?> call) {
   }
 
   private void submitChecked(ClientRequest request, Predicate<Outcome> isAllowed, Completion then) {
-    call.keyspaceUnchecked()
-        .sender()
-        .submit(
-            request,
-            outcome -> {
-              EtcdErrors.require(isAllowed.test(outcome), EtcdErrors.PERMISSION_DENIED);
-              then.completed(outcome);
-            });
+    call.access.submitUnchecked(
+        request,
+        outcome -> {
+          EtcdErrors.require(isAllowed.test(outcome), EtcdErrors.PERMISSION_DENIED);
+          then.completed(outcome);
+        });
   }
 
   private static boolean hasStatus(Outcome outcome, int status) {
@@ -110,7 +106,8 @@ record LeaseAccess(EtcdCall<?> call) {
       then.accept(true);
       return;
     }
-    call.keyspaceUnchecked()
+    call.access
+        .keyspaceUnchecked()
         .lease(
             leases.next(),
             true,

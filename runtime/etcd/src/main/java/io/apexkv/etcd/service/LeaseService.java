@@ -80,7 +80,8 @@ final class LeaseService {
       return;
     }
     // etcd lists all leases if the caller may read all their keys, and refuses otherwise.
-    call.keyspaceUnchecked()
+    call.access
+        .keyspaceUnchecked()
         .leases(
             call.then(
                 all ->

@@ -61,7 +61,6 @@ final class MemberService {
   }
 
   private void status(StatusRequest request, EtcdCall<StatusResponse> call) {
-    call.allowStaleReads(true);
     call.keyspace()
         .status(
             call.answering(

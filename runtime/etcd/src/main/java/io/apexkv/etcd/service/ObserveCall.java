@@ -40,11 +40,11 @@ final class ObserveCall implements HubWatch.Listener {
     RangeQuery query = RangeQuery.of(candidates).at(revision);
     Consumer<RangeResult> next =
         found -> {
-          call.releaseAnswers();
-          if (call.isReady()) {
+          call.memory.releaseAnswers();
+          if (call.output.isReady()) {
             follow(found, revision == 0 ? found.revision() : revision);
           } else {
-            call.whenReady(() -> readLeaderAt(revision));
+            call.output.whenReady(() -> readLeaderAt(revision));
           }
         };
     Consumer<HistoryFailure> otherwise =
@@ -59,12 +59,14 @@ final class ObserveCall implements HubWatch.Listener {
   }
 
   private void follow(RangeResult found, long revision) {
-    call.requireWatch(candidates);
+    CallAccess.Needs needs = call.access.requireWatch(candidates);
     Optional<KeyVersion> leader = ElectionService.oldest(found.versions());
     KeyInterval watched = leader.map(version -> KeyInterval.of(version.key())).orElse(candidates);
     hasLeader = leader.isPresent();
     isWatching = true;
-    call.openStream(_ -> {}).watch(new HubWatch.Query(watched, revision + 1, false, false), this);
+    call.output
+        .openStream(needs, _ -> {})
+        .watch(new HubWatch.Query(watched, revision + 1, false, false), this);
     leader.ifPresent(version -> call.send(ElectionService.leaderReply(call, revision, version)));
   }
 

@@ -62,12 +62,12 @@ final class PagePrefetcher {
     Runnable deliver =
         () -> {
           RangeResult found = page.found;
-          long bytes = page.reading.reservedBytes();
+          long bytes = page.reading.memory.reservedBytes();
           page.drop();
           if (found == null) {
             onMiss.run();
           } else if (!call.hasEnded()) {
-            call.reserve(bytes);
+            call.memory.reserve(bytes);
             consumer.accept(found);
           }
         };

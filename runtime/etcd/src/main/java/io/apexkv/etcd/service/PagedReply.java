@@ -69,7 +69,7 @@ final class PagedReply {
    * @param answer builds and sends the reply, if it was buffered
    */
   void send(Message.Builder reply, Runnable answer) {
-    call.holdHistory();
+    call.requests.holdHistory();
     readFrom(
         0,
         () -> {
@@ -80,10 +80,10 @@ final class PagedReply {
             lists.stream()
                 .mapToLong(list -> list.range.oldestNeeded())
                 .min()
-                .ifPresent(call::holdHistory);
+                .ifPresent(call.requests::holdHistory);
             totalBytes = plan(reply);
             frames.add(ReplyParts::close);
-            call.requireSendable(totalBytes);
+            call.output.requireSendable(totalBytes);
             streamFrom(0);
           }
         });
@@ -112,7 +112,7 @@ final class PagedReply {
       list.measure(list.buffered);
       list.buffered = new ArrayList<>();
     }
-    call.releaseAnswers();
+    call.memory.releaseAnswers();
   }
 
   /** Adds the frames of a message, and returns its size with its lists. */
@@ -160,7 +160,7 @@ final class PagedReply {
    */
   private ReplyParts sendFrames(int end) {
     if (parts == null) {
-      parts = call.sendInParts(totalBytes);
+      parts = call.output.sendInParts(totalBytes);
     }
     while (sentFrames < end) {
       frames.get(sentFrames++).accept(parts);
@@ -208,7 +208,7 @@ final class PagedReply {
             then.run();
           };
       if (selective == null) {
-        range.stream(call.keyspaceForScan(), this::reserveAndCollect, call.then(finish));
+        range.stream(call.requests.scanning(), this::reserveAndCollect, call.then(finish));
       } else {
         selective.read(range, this::freeMemoryFor, this::collect, finish);
       }
@@ -216,7 +216,7 @@ final class PagedReply {
 
     /** A window may need most of the call's memory, and may wait for it. */
     private void freeMemoryFor(Runnable window) {
-      if (call.reservedBytes() > CallMemoryBudget.SMALL_CALL_BYTES) {
+      if (call.memory.reservedBytes() > CallMemoryBudget.SMALL_CALL_BYTES) {
         stopBuffering();
       }
       window.run();
@@ -227,7 +227,7 @@ final class PagedReply {
       for (KeyVersion each : page) {
         bytes += EtcdKeys.bytesOf(each);
       }
-      if (isBuffered && bytes > 0 && !call.tryBuffer(bytes, keys == 0)) {
+      if (isBuffered && bytes > 0 && !call.memory.tryBuffer(bytes, keys == 0)) {
         stopBuffering();
       }
       collect(page);
@@ -244,7 +244,7 @@ final class PagedReply {
 
     private void measure(List<KeyVersion> page) {
       take(page, message -> serializedBytes += message.getSerializedSize());
-      call.requireSendable(serializedBytes);
+      call.output.requireSendable(serializedBytes);
     }
 
     private void take(List<KeyVersion> page, Consumer<Message> sink) {
@@ -257,16 +257,16 @@ final class PagedReply {
       Consumer<List<KeyVersion>> pages =
           page -> take(page, message -> sendFrames(framesBefore).add(message));
       if (selective == null) {
-        range.stream(call.keyspaceForStreaming(), pages, call.then(_ -> then.run()));
+        range.stream(call.requests.streaming(), pages, call.then(_ -> then.run()));
       } else {
         selective.read(range, this::drainBefore, pages, _ -> then.run());
       }
     }
 
     private void drainBefore(Runnable window) {
-      call.whenDrained(
+      call.requests.whenDrained(
           () -> {
-            call.releaseAnswers();
+            call.memory.releaseAnswers();
             window.run();
           });
     }

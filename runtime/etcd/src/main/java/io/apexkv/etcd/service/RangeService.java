@@ -49,7 +49,6 @@ final class RangeService {
   }
 
   void range(RangeRequest request, EtcdCall<RangeResponse> call) {
-    call.allowStaleReads(request.getSerializable());
     RangeQuery query = EtcdRanges.query(request);
     int keyspace = call.keyspace().keyspace();
     boolean isPlain = EtcdRanges.isPlain(request);
@@ -66,7 +65,7 @@ final class RangeService {
             cacheCount(new RemainingRange(keyspace, next), found);
             if (known != null && !request.getSerializable()) { // a prefetch needs the leader
               prefetcher.prefetch(
-                  new PageKey(keyspace, next), next, call.caller, call.reservedBytes());
+                  new PageKey(keyspace, next), next, call.caller, call.memory.reservedBytes());
             }
           }
         };

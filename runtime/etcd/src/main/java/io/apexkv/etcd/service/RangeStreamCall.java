@@ -27,7 +27,6 @@ final class RangeStreamCall {
   }
 
   void take(RangeRequest request) {
-    call.allowStaleReads(request.getSerializable());
     RangeQuery query =
         EtcdRanges.query(request)
             .counting()
@@ -38,8 +37,8 @@ final class RangeStreamCall {
                 && request.getSortTarget() == SortTarget.KEY),
         "custom sort orders");
     requireSupport(!EtcdRanges.filters(request), "revision filters");
-    call.holdHistory();
-    call.keyspaceForStreaming().stream(
+    call.requests.holdHistory();
+    call.requests.streaming().stream(
         request.getKeysOnly() ? query.keysOnly() : query,
         page -> send(request, page),
         call.answering(

@@ -11,7 +11,6 @@ final class RequestWindow {
 
   RequestWindow(EtcdCall<?> call) {
     this.call = call;
-    call.onReady = this::askIfFree;
   }
 
   void taken() {
@@ -30,9 +29,14 @@ final class RequestWindow {
   }
 
   private void askIfFree() {
-    if (!hasAsked && inFlight < MAX_IN_FLIGHT && call.takesRequests()) {
+    if (hasAsked || inFlight >= MAX_IN_FLIGHT) {
+      return;
+    }
+    if (call.output.accepts(/* isSmall= */ true)) { // other calls never hold up a lease renewal
       hasAsked = true;
-      call.later(call::askForRequest); // the transport may deliver synchronously
+      call.later(call.output::askForRequest); // the transport may deliver synchronously
+    } else {
+      call.output.block(this::askIfFree);
     }
   }
 }

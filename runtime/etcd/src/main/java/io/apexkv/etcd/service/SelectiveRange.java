@@ -42,7 +42,7 @@ final class SelectiveRange {
     this.request = request;
     this.call = call;
     order = EtcdRanges.order(request).thenComparing(KeyVersion::key, Arrays::compareUnsigned);
-    maxWindowBytes = call.maxBytes() / 3 * 2;
+    maxWindowBytes = call.memory.maxBytes() / 3 * 2;
     scansKeysFirst = EtcdRanges.isSelective(request);
   }
 
@@ -67,7 +67,8 @@ final class SelectiveRange {
   }
 
   private void readWindow(Pass pass, PinnedRange range, @Nullable KeyVersion after, long limit) {
-    pass.gate.accept(() -> call.restartable(() -> new Window(pass, range, after, limit).begin()));
+    pass.gate.accept(
+        () -> call.requests.restartable(() -> new Window(pass, range, after, limit).begin()));
   }
 
   private static boolean prefersPointReads(int keys, RangeResult scanned) {
@@ -86,7 +87,7 @@ final class SelectiveRange {
     private final @Nullable KeyVersion after;
 
     private final long limit;
-    private final long otherBytes = call.reservedBytes();
+    private final long otherBytes = call.memory.reservedBytes();
     private final List<KeyVersion> kept = new ArrayList<>();
     private long keptBytes;
 
@@ -147,7 +148,7 @@ final class SelectiveRange {
     }
 
     private void releaseDiscarded() {
-      call.release(Math.max(0, call.reservedBytes() - otherBytes - keptBytes));
+      call.memory.release(Math.max(0, call.memory.reservedBytes() - otherBytes - keptBytes));
     }
 
     private void addValues(RangeResult scanned) {

@@ -372,7 +372,7 @@ final class ServiceContext {
       Status rejection = termination(call.caller.needsLeader());
       CallerAuthorizer before = longLivedCalls.replace(call, call.authorizer());
       if (before != null && haveUsersChanged) {
-        call.recheckAccess(before);
+        call.access.recheck(before);
       }
       if (rejection != null) {
         call.end(rejection);

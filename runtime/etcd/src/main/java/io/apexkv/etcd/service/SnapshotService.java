@@ -59,9 +59,9 @@ final class SnapshotService {
     EtcdErrors.require(
         caller.mayWriteAllKeys() || caller.permissions().has(Permission.BACKUP),
         EtcdErrors.PERMISSION_DENIED);
-    call.markLongLived();
+    call.access.supervise(new CallAccess.Needs.AllPermissions());
     Transfer transfer = new Transfer(call);
-    call.onEnd = call.onEnd.andThen(_ -> transfer.cancel());
+    call.onEnd(_ -> transfer.cancel());
     worker.execute(transfer::run);
   }
 
@@ -106,7 +106,7 @@ final class SnapshotService {
       boolean isSending = false;
       try {
         requireActive();
-        call.later(call::holdHistory);
+        call.later(call.requests::holdHistory);
         Runnable sender = write(Files.createTempFile("apex-snapshot-", ".part"));
         served.scheduler.newWorker("etcd-snapshot-sender").execute(sender);
         isSending = true;
@@ -121,7 +121,7 @@ final class SnapshotService {
     private Runnable write(Path file) throws IOException {
       try {
         long revision = writer.write(keyspace, this::users, file, this::requireActive);
-        call.later(call::releaseHistory);
+        call.later(call.requests::releaseHistory);
         long bytes = Files.size(file);
         InputStream in = Files.newInputStream(file);
         return () -> sendAll(in, bytes, revision);
@@ -165,7 +165,7 @@ final class SnapshotService {
             call.send(chunk.setHeader(call.header(revision)).build());
             sent.release();
           };
-      call.later(() -> call.whenReady(send));
+      call.later(() -> call.output.whenReady(send));
       if (!Uninterruptibles.tryAcquireUninterruptibly(sent, STALL_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("the client has read nothing for " + STALL_SECONDS + " s");
       }

@@ -35,7 +35,6 @@ final class StatusService {
   }
 
   void status(StatusRequest request, EtcdCall<StatusResponse> call) {
-    call.allowStaleReads(true);
     call.after(
         served.members.others(),
         others ->

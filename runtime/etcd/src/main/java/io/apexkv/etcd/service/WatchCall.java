@@ -6,6 +6,7 @@ import io.apexkv.client.history.HubStream;
 import io.apexkv.client.history.HubWatch;
 import io.apexkv.client.history.KeyChange;
 import io.apexkv.client.history.KeyInterval;
+import io.apexkv.client.history.WatchHub;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
@@ -37,9 +38,11 @@ final class WatchCall {
   WatchCall(EtcdCall<WatchResponse> call, WatchEventCache events) {
     this.call = call;
     this.events = events;
-    call.onAccessChange = this::cancelForbidden;
     window = new RequestWindow(call);
-    stream = call.openStream(revision -> call.send(reply(NO_WATCH, revision).build()));
+    stream =
+        call.output.openStream(
+            new CallAccess.Needs.Check(this::cancelForbidden),
+            revision -> call.send(reply(NO_WATCH, revision).build()));
   }
 
   void take(WatchRequest request) {
@@ -78,7 +81,7 @@ final class WatchCall {
     if (start < 0) {
       return EtcdErrors.COMPACTED.getDescription();
     }
-    CallerAuthorizer caller = call.loginAuthorizer();
+    CallerAuthorizer caller = call.access.loginAuthorizer();
     if (!caller.mayWatch(keys)) {
       return caller.cancelReason();
     }
@@ -110,7 +113,7 @@ final class WatchCall {
   private void cancel(long id, String reason) {
     Watcher watcher = watchers.remove(id);
     if (watcher != null) {
-      call.release(watcher.reservedBytes);
+      call.memory.release(watcher.reservedBytes);
       stream.inTurn(
           revision -> {
             watcher.watch.cancel();
@@ -159,7 +162,7 @@ final class WatchCall {
       wantsDeletions = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
       wantsPrevious = request.getPrevKv();
       wantsFragments = ProtocolExtensions.number(request, ProtocolExtensions.WANTS_FRAGMENTS) != 0;
-      call.reserve(reservedBytes);
+      call.memory.reserve(reservedBytes);
       watch =
           stream.watch(
               new HubWatch.Query(keys, start, wantsPrevious, request.getProgressNotify()), this);
@@ -207,7 +210,7 @@ final class WatchCall {
     @Override
     public HubWatch.LargeRevision changedInParts(long revision) {
       isStreaming = true;
-      call.holdHistory(revision - 1); // with the previous versions
+      call.requests.holdHistory(revision - 1); // with the previous versions
       return new StreamedRevision(revision);
     }
 
@@ -221,7 +224,7 @@ final class WatchCall {
     @Override
     public void ended(HistoryFailure failure) {
       if (isStreaming) {
-        call.releaseHistory();
+        call.requests.releaseHistory();
       }
       if (isInsideRevision) {
         call.abort(); // the client resumes, and then gets the failure
@@ -254,13 +257,13 @@ final class WatchCall {
 
       @Override
       public void measure(List<KeyChange> changes) {
-        unsentBytes += call.sizeOfPart(partOf(changes));
+        unsentBytes += call.output.sizeOfPart(partOf(changes));
       }
 
       @Override
       public void send(List<KeyChange> changes) {
         WatchResponse part = partOf(changes);
-        long bytes = call.sizeOfPart(part);
+        long bytes = call.output.sizeOfPart(part);
         if (bytes > unsentBytes) {
           call.abort();
         } else if (part.getEventsCount() > 0 && !call.hasEnded()) {
@@ -271,7 +274,7 @@ final class WatchCall {
       private void write(WatchResponse part, long bytes) {
         if (!wantsFragments && parts == null) {
           WatchResponse head = reply(id, revision).build();
-          parts = call.sendInParts(call.sizeOfPart(head) + unsentBytes);
+          parts = call.output.sendInParts(call.output.sizeOfPart(head) + unsentBytes);
           parts.add(head);
         }
         unsentBytes -= bytes;
@@ -290,7 +293,7 @@ final class WatchCall {
       @Override
       public void finish() {
         isStreaming = false;
-        call.releaseHistory();
+        call.requests.releaseHistory();
         if (isInsideRevision) {
           call.abort();
         }

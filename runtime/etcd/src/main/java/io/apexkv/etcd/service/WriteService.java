@@ -58,7 +58,6 @@ final class WriteService {
   static void transact(TxnRequest request, EtcdCall<TxnResponse> call, int maxOperations) {
     List<HistoryStep> steps = TxnSteps.of(request, maxOperations);
     TxnWriteSet.requireDistinct(request);
-    call.allowStaleReads(isSerializable(request));
     run(
         request,
         steps,
@@ -100,7 +99,6 @@ final class WriteService {
     TxnReplies replies = new TxnReplies(call);
     Consumer<StepResult> answer =
         result -> {
-          call.hasChangedKeys = result.changes() > 0;
           B reply =
               factory.create(
                   replies,
@@ -108,7 +106,6 @@ final class WriteService {
                   call.header(result.revision()));
           replies.paged.send(reply, () -> call.answer(build.apply(reply)));
         };
-    call.restartable(
-        () -> call.keyspace().runDeferringReads(whole, replies.deferred::add, call.then(answer)));
+    call.requests.transact(whole, replies.deferred::add, answer);
   }
 }

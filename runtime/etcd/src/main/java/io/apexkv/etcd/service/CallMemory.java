@@ -1,0 +1,91 @@
+package io.apexkv.etcd.service;
+
+import io.grpc.Status;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The share of one {@link EtcdCall} in the {@link CallMemoryBudget}. A shortage rejects the call.
+ */
+final class CallMemory {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CallMemory.class);
+
+  /** The memory charged per call, in addition to its messages. */
+  private static final int OVERHEAD_BYTES = 1024;
+
+  final CallMemoryBudget.Account account;
+  private final EtcdCall<?> call;
+  private final CallMemoryBudget budget;
+
+  CallMemory(EtcdCall<?> call, CallMemoryBudget budget, OutboundStream<?> replies) {
+    this.call = call;
+    this.budget = budget;
+    account = budget.new Account(replies::abortIfStalled);
+  }
+
+  void reserveOverhead() {
+    reserve(overheadBytes());
+  }
+
+  private int overheadBytes() {
+    return OVERHEAD_BYTES + call.caller.token().length() + call.caller.url().length();
+  }
+
+  /** Reserves memory until the call is closed, or rejects the call. */
+  void reserve(long bytes) {
+    requireWithinLimit(bytes);
+    call.refuseIf(account.tryReserveRequest(bytes) ? null : EtcdErrors.TOO_MANY_REQUESTS);
+  }
+
+  /** Reserves memory for a response that could be streamed instead. */
+  boolean tryBuffer(long bytes, boolean isFirstPage) {
+    return (isFirstPage || budget.isPlentiful()) && account.tryReserveResponse(bytes);
+  }
+
+  /** Rejects a call that would not fit even if no other call held memory. */
+  void requireWithinLimit(long moreBytes) {
+    long limit = maxBytes();
+    if (reservedBytes() + moreBytes > limit) {
+      String problem =
+          "the call needs over "
+              + limit
+              + " bytes; read with a limit, or raise the endpoint's heap (APEX_JAVA_OPTS=-Xmx8g)"
+              + " and any --call-memory";
+      LOG.warn("a call is refused: {}", problem);
+      call.refuseIf(Status.RESOURCE_EXHAUSTED.withDescription("apexkv: " + problem));
+    }
+  }
+
+  long maxBytes() {
+    return budget.maxBytesPerCall();
+  }
+
+  long reservedBytes() {
+    return account.reservedBytes();
+  }
+
+  void release(long bytes) {
+    account.release(bytes);
+  }
+
+  /** Releases the memory of read results that a long-lived call has discarded. */
+  void releaseAnswers() {
+    release(Math.max(0, reservedBytes() - overheadBytes()));
+  }
+
+  /** See {@link CallMemoryBudget.Account#await}. The call is rejected if that fails. */
+  void await(long minBytes, long wantedBytes, Runnable next) {
+    Consumer<Boolean> proceed =
+        isGranted -> {
+          if (!isGranted) {
+            LOG.warn("a call has given up waiting for memory; raise --call-memory");
+            call.refuseIf(EtcdErrors.TOO_MANY_REQUESTS);
+          } else if (!call.hasEnded()) {
+            next.run();
+          }
+        };
+    account.await(minBytes, wantedBytes, isGranted -> call.run(() -> proceed.accept(isGranted)));
+  }
+}
