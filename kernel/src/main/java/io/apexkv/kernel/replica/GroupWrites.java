@@ -10,6 +10,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.state.SessionAnswers;
 import io.apexkv.kernel.state.StateMachine;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.watch.GroupHistory;
@@ -127,7 +128,7 @@ public final class GroupWrites implements Applier.Writes {
   private void answer(Request request, long index, Outcome outcome, ByteBuffer buffer, int entry) {
     int payload = entry + EntryCodec.HEADER_BYTES;
     switch (outcome) {
-      case OK, NOT_FOUND, CAS_FAILED -> answers.empty(request, StateMachine.answer(outcome));
+      case OK, NOT_FOUND, CAS_FAILED -> answers.empty(request, SessionAnswers.of(outcome));
       case RESULTS -> answers.results(request, machine.results(), 0, machine.results().position());
       case KEPT_RESULTS ->
           answers.results(

@@ -50,6 +50,9 @@ final class Draft {
   private PendingTtlReset pendingReset = PendingTtlReset.NONE;
   private boolean isOutgrown;
 
+  /** Whether a snapshot has the old items of this draft, and the draft is not committed yet. */
+  private boolean isReserved;
+
   /** The bound of all values of a {@link LongTxnEvaluator}; -1 if an entry has the bounds. */
   private int longValueBytes;
 
@@ -179,6 +182,7 @@ final class Draft {
     itemsEnd = 0;
     longValueBytes = -1;
     isOutgrown = false;
+    isReserved = false;
     leases.begin();
     forgetChanges();
   }
@@ -468,6 +472,17 @@ final class Draft {
     return longValueBytes < 0
         ? TransactionEntry.valueBound(clauses.buffer(), entryEnd, clause)
         : longValueBytes;
+  }
+
+  /** No snapshot needs the items that this draft changes any more. */
+  void reserve() {
+    isReserved = true;
+  }
+
+  /** The draft is committed, which cannot wait. */
+  void consume() {
+    Check.that(isReserved, "a draft is given to a snapshot before it is committed, once");
+    isReserved = false;
   }
 
   Clauses clauses() {

@@ -4,12 +4,13 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.mvcc.TxnReads;
 import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /** Gives {@link MvccStore} its part of a group's entries, and each write of a session only once. */
-final class RevisionEntries {
+final class RevisionEntries implements EntryHandler {
 
   private static final int PARTS = EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
 
@@ -17,9 +18,12 @@ final class RevisionEntries {
 
   private final SessionTable sessions;
   private final Versions versions;
+  private final TransactionWorkspace drafts;
   private int admission;
 
-  RevisionEntries(MvccStore revisions, SessionTable sessions, Versions versions) {
+  RevisionEntries(
+      MvccStore revisions, SessionTable sessions, Versions versions, TransactionWorkspace drafts) {
+    this.drafts = drafts;
     this.revisions = revisions;
     this.sessions = sessions;
     this.versions = versions;
@@ -30,7 +34,16 @@ final class RevisionEntries {
   }
 
   /** Continues a HISTORY_WRITE, an empty entry or a JUMP; true when only its final step is left. */
-  boolean resume(long index, ByteBuffer buffer, int entry) {
+  @Override
+  public boolean prepare(CurrentEntry entry) {
+    revisions.resume(entry.budgetBytes, entry.snapshot);
+    boolean isDone = resume(entry.index, entry.buffer, entry.offset);
+    entry.ticket = revisions.ticket();
+    entry.workBytes = revisions.workBytes();
+    return isDone;
+  }
+
+  private boolean resume(long index, ByteBuffer buffer, int entry) {
     int payload = entry + EntryCodec.HEADER_BYTES;
     long millis = EntryCodec.logTimeMillis(buffer, entry);
     return switch (EntryCodec.kind(buffer, entry)) {
@@ -74,15 +87,32 @@ final class RevisionEntries {
     return revisions.inlineReads(buffer, entry + PARTS, partsBytes(buffer, entry));
   }
 
-  /** Caches a write's results. Returns its result from {@link SessionTable#admit}. */
-  int remember(ByteBuffer buffer, int payload) {
-    long session = LogEntry.session(buffer, payload);
+  /** Ends a write, and caches its results. */
+  @Override
+  public Outcome apply(CurrentEntry entry) {
+    entry.workBytes = EntryCodec.bytes(entry.buffer, entry.offset) + end();
+    long session = LogEntry.session(entry.buffer, entry.payload());
+    ByteBuffer results = revisions.results();
     if (admission == SessionTable.NEW && session != 0) {
-      ByteBuffer results = revisions.results();
-      sessions.rememberResults(
-          session, LogEntry.number(buffer, payload), results, results.position());
+      long number = LogEntry.number(entry.buffer, entry.payload());
+      sessions.rememberResults(session, number, results, results.position());
     }
-    return admission;
+    drafts.results = results;
+    return admission == SessionTable.NEW ? Outcome.RESULTS : entry.notApplied(admission);
+  }
+
+  /** Ends the MVCC part of an entry, if it has one. Returns the work of its last call. */
+  int end() {
+    if (!revisions.isApplying()) {
+      return 0;
+    }
+    revisions.end();
+    return revisions.workBytes();
+  }
+
+  @Override
+  public boolean appliesInPrepare() {
+    return true;
   }
 
   private static int partsBytes(ByteBuffer buffer, int entry) {

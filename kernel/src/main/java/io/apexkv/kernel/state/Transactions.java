@@ -6,9 +6,11 @@ import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /**
@@ -17,18 +19,19 @@ import java.nio.ByteBuffer;
  *
  * <ol>
  *   <li>{@link #prefetch} makes the keys resident.
- *   <li>{@link #draft} computes the new items and the results. If a key joins a lease that has some
- *       on disk, these are {@linkplain #counting counted}, and the steps begin again.
+ *   <li>The {@link Draft} computes the new items and the results. If a key joins a lease that has
+ *       some on disk, these are counted, and the steps begin again.
  *   <li>{@link #giveToSnapshot} saves the old items, if a snapshot needs them.
- *   <li>{@link #commit} cannot fail, but may leave a {@linkplain #end rest}.
+ *   <li>{@link #commit} cannot fail, but may leave a rest: the keys of a lease.
  * </ol>
  *
  * <p>After a wait the steps begin again, because other groups have used the {@link Draft}.
  */
-final class Transactions {
+final class Transactions implements EntryHandler {
 
   private final Engine engine;
   private final SessionTable sessions;
+  private final TransactionWorkspace workspace;
   private final Draft draft;
   private final LeaseKeys leaseKeys;
   private final Ahead ahead;
@@ -42,33 +45,75 @@ final class Transactions {
   /** Counts the keys of the lease that a key of the next entry joins; null unless it has to. */
   private @Nullable IncrementalKeyTask counting;
 
+  /** What the last commit has left. */
   private @Nullable IncrementalKeyTask rest;
+
+  /** A copy of the results while the rest runs, because other groups will use the draft. */
+  private ByteBuffer resultsOfRest = KeySpan.OPEN;
 
   // State of the last draft.
   private long session;
   private long number;
 
-  Transactions(Engine engine, SessionTable sessions, Draft draft) {
+  Transactions(Engine engine, SessionTable sessions, TransactionWorkspace workspace) {
     this.engine = engine;
     this.sessions = sessions;
-    this.draft = draft;
+    this.workspace = workspace;
+    draft = workspace.draft;
     leaseKeys = new LeaseKeys(engine);
     ahead = new Ahead(engine);
   }
 
-  /** Sets the flags from the next entry's header. */
-  void flags(int flags) {
+  @Override
+  public boolean prepare(CurrentEntry entry) {
+    if (counting != null && !entry.resume(counting)) {
+      return false;
+    }
+    int flags = EntryCodec.flags(entry.buffer, entry.offset);
     draft.leases().prepare(flags, counting == null ? 0 : counting.keys());
+    entry.ticket = prefetch(entry.index, entry.buffer, entry.payload(), entry.payloadBytes());
+    if (entry.ticket != Engine.READY) {
+      return false;
+    }
+    draft.make(engine, entry.version(), entry.logTimeMillis(), sessions.pendingTtlReset());
+    return !beginsCounting() && giveToSnapshot(entry.snapshot);
   }
 
-  /** What has to be done before the next draft; null if nothing has. */
-  @Nullable
-  IncrementalKeyTask counting() {
-    return counting;
+  @Override
+  public Outcome apply(CurrentEntry entry) {
+    long lowest = LogEntry.lowestUnanswered(entry.buffer, entry.payload());
+    int admission = session == 0 ? SessionTable.NEW : sessions.admit(session, number, lowest);
+    Outcome outcome;
+    if (admission == SessionTable.NEW) {
+      outcome = commit();
+      workspace.results = draft.results();
+    } else {
+      outcome = entry.notApplied(admission);
+    }
+    entry.workBytes += draft.workBytes();
+    boolean isDone = entry.run(rest);
+    abandon();
+    if (!isDone) {
+      int bytes = workspace.results.position();
+      resultsOfRest = KeySpan.copyOf(workspace.results, 0, bytes).position(bytes);
+    }
+    return isDone ? outcome : Outcome.WAITS;
+  }
+
+  @Override
+  public Outcome finish(CurrentEntry entry) {
+    workspace.results = resultsOfRest;
+    return Outcome.RESULTS;
+  }
+
+  @Override
+  public void abandon() {
+    counting = null;
+    rest = null;
   }
 
   /** Whether the draft is void, because {@link #counting} has begun. */
-  boolean beginsCounting() {
+  private boolean beginsCounting() {
     DraftLeases leases = draft.leases();
     if (counting != null || leases.countedKeys() == 0) {
       return false;
@@ -76,15 +121,6 @@ final class Transactions {
     counting =
         leaseKeys.count(leases.guarded(), LeaseEnd.expiresAtMillis(leases.guardedEndMillis()));
     return counting != null;
-  }
-
-  /** Finishes or abandons the entry. Returns the changes that a commit has left, or null. */
-  @Nullable
-  IncrementalKeyTask end() {
-    IncrementalKeyTask left = rest;
-    counting = null;
-    rest = null;
-    return left;
   }
 
   /**
@@ -134,11 +170,6 @@ final class Transactions {
     return ticket;
   }
 
-  /** Computes what the entry would do. */
-  void draft(long version, long logTimeMillis) {
-    draft.make(engine, version, logTimeMillis, sessions.pendingTtlReset());
-  }
-
   /** Passes the items that will change to a snapshot; false if its buffer is full. */
   boolean giveToSnapshot(WriteBackpressure snapshot) {
     Clauses clauses = draft.clauses();
@@ -151,11 +182,13 @@ final class Transactions {
             draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       }
     }
+    draft.reserve();
     return true;
   }
 
   /** Applies the draft. A draft that exceeds its bounds has no effect, so it can be retried. */
   Outcome commit() {
+    draft.consume();
     if (draft.isOutgrown()) {
       return Outcome.OUTGROWN;
     }
@@ -174,20 +207,10 @@ final class Transactions {
     return Outcome.RESULTS;
   }
 
-  /** The results of the draft, from 0 to the position. */
-  ByteBuffer results() {
-    return draft.results();
-  }
-
   private void changeLease(long lease, long endMillis) {
     if (lease != Items.NO_LEASE) {
       long oldMillis = LeaseEnd.expiresAtMillis(draft.leases().changedOldEndMillis());
       rest = leaseKeys.change(lease, oldMillis, endMillis);
     }
-  }
-
-  /** The work of the last transaction, in bytes of entries that would take as long. */
-  int workBytes() {
-    return draft.workBytes();
   }
 }

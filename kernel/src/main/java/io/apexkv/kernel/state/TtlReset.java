@@ -38,6 +38,9 @@ public final class TtlReset {
 
   private @Nullable LockQueue queue;
 
+  /** The result of the last {@link #resume}. */
+  private @Nullable IncrementalKeyTask task;
+
   // The last long outage in which any key was to expire: the entry that ended it, and its length.
   private long longOutageIndex;
   private long longOutageMillis;
@@ -61,6 +64,10 @@ public final class TtlReset {
     return !sessions.pendingTtlReset().isEmpty();
   }
 
+  boolean isRunning(@Nullable IncrementalKeyTask rest) {
+    return rest != null && rest.equals(task);
+  }
+
   boolean isAhead() {
     return !isPending() || sessions.pendingTtlReset().doneMillis() >= sessions.logTimeMillis();
   }
@@ -75,7 +82,7 @@ public final class TtlReset {
     Step step = new Step(version, isStep);
     sessions.setPendingTtlReset(
         PendingTtlReset.NONE); // until the step meets a key beyond its batch
-    IncrementalKeyTask task = new IncrementalKeyTask(engine, _ -> !isPending());
+    task = new IncrementalKeyTask(engine, _ -> !isPending());
     task.cursor.openRenewable(step.reset.doneMillis());
     return task.begin(step::visit);
   }

@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.kernel.wire.TxnDecision;
 import io.apexkv.kernel.wire.TxnStep;
@@ -17,7 +18,7 @@ import java.nio.ByteBuffer;
  * Applies the entries of two-phase commit ({@link TxnStep}). COMMIT evaluates its branch at the log
  * time of its PREPARE, on keys that have not changed since, so it does what the vote promised.
  */
-final class TxnStepEntries {
+final class TxnStepEntries implements EntryHandler {
 
   private final Engine engine;
   private final SessionTable sessions;
@@ -26,8 +27,6 @@ final class TxnStepEntries {
   private final TransactionWorkspace workspace;
   private final Draft draft;
   private final ValueRef item = new ValueRef();
-
-  private long ticket = Engine.READY;
 
   /** Whether the prepared entry is a COMMIT that has found its intent. */
   private boolean hasIntent;
@@ -49,28 +48,21 @@ final class TxnStepEntries {
     draft = workspace.draft;
   }
 
-  /** What {@link #prepare} waits for in the engine, or {@link Engine#READY}. */
-  long ticket() {
-    return ticket;
-  }
-
-  /** As {@link EntryMachine#prepare}; false if the entry has to wait. */
-  boolean prepare(
-      long index,
-      long version,
-      long logTimeMillis,
-      ByteBuffer payload,
-      WriteBackpressure snapshot) {
+  @Override
+  public boolean prepare(CurrentEntry entry) {
+    ByteBuffer payload = entry.buffer.slice(entry.payload(), entry.payloadBytes());
+    long version = entry.version();
+    WriteBackpressure snapshot = entry.snapshot;
     long id = TxnStep.id(payload, 0);
     int step = TxnStep.step(payload, 0);
-    ticket =
+    entry.ticket =
         TxnStep.hasClauses(payload, 0)
-            ? transactions.prefetch(index, payload, 0, payload.capacity())
+            ? transactions.prefetch(entry.index, payload, 0, payload.capacity())
             : Engine.READY;
     commitsFused =
         step == TxnStep.FUSED
-            && ticket == Engine.READY
-            && draftProposal(version, logTimeMillis, proposalOf(payload));
+            && entry.ticket == Engine.READY
+            && draftProposal(version, entry.logTimeMillis(), proposalOf(payload));
     if (commitsFused && !transactions.giveToSnapshot(snapshot)) {
       return false;
     }
@@ -78,8 +70,8 @@ final class TxnStepEntries {
     hasIntent = intent != null;
     if (intent != null && !ResultCodes.isAbort(payload.get(TxnStep.BODY))) {
       int head = TxnRecords.INTENT_HEAD_BYTES;
-      ticket = transactions.prefetch(index, intent, head, intent.capacity() - head);
-      if (ticket != Engine.READY) {
+      entry.ticket = transactions.prefetch(entry.index, intent, head, intent.capacity() - head);
+      if (entry.ticket != Engine.READY) {
         return false;
       }
       evaluate(ResultCodes.branchOf(payload.get(TxnStep.BODY)), version, intent.getLong(0));
@@ -87,11 +79,23 @@ final class TxnStepEntries {
         return false;
       }
     }
-    return ticket == Engine.READY && records.giveToSnapshot(id, snapshot);
+    return entry.ticket == Engine.READY && records.giveToSnapshot(id, snapshot);
   }
 
-  /** Applies the prepared entry. REFUSED means that a PREPARE has met a leased key. */
-  Outcome apply(long version, ByteBuffer payload) {
+  @Override
+  public Outcome apply(CurrentEntry entry) {
+    Outcome outcome =
+        applyStep(entry.version(), entry.buffer.slice(entry.payload(), entry.payloadBytes()));
+    if (outcome == Outcome.RESULTS) {
+      entry.workBytes += Math.max(draft.workBytes(), workspace.results.position());
+    }
+    return outcome == Outcome.REFUSED
+        ? entry.refuse(ErrorCause.LEASE_ACROSS_PARTITIONS.message())
+        : outcome;
+  }
+
+  /** REFUSED means that a PREPARE has met a leased key. */
+  private Outcome applyStep(long version, ByteBuffer payload) {
     long id = TxnStep.id(payload, 0);
     ByteBuffer body = payload.slice(TxnStep.BODY, payload.capacity() - TxnStep.BODY);
     return switch (TxnStep.step(payload, 0)) {
@@ -217,7 +221,7 @@ final class TxnStepEntries {
     if (command.hasSession()) {
       int admission = admit(command);
       if (admission < SessionTable.NEW) {
-        return StateMachine.rejection(admission);
+        return SessionAnswers.rejection(admission);
       }
       if (admission != SessionTable.NEW || records.isDecided(command)) {
         return Outcome.CAS_FAILED;

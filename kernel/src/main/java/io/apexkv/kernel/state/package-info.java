@@ -5,6 +5,8 @@
  * <ul>
  *   <li>An {@code EntryMachine} prepares and applies entries. {@code StateMachine} serves
  *       partitions and group 0, and {@code QuorumStateMachine} the local group.
+ *   <li>{@code StateMachine} has an {@code EntryHandler} for each kind of entry. {@code
+ *       CurrentEntry} has the stages of the entry in progress.
  *   <li>{@code LogEntry} and {@code TransactionEntry} have the formats of entries.
  *   <li>{@code Transactions} applies a {@code Draft} at once. A {@code LongTransaction} takes
  *       several flushes.

@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.session.SessionTable;
@@ -14,6 +15,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ExpiryCondition;
 import io.apexkv.kernel.wire.LockQueue;
+import io.apexkv.kernel.wire.Placement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
@@ -41,9 +43,11 @@ class DraftTest {
   private final Random random = new Random(1);
   private final Slabs slabs = new Slabs(new HeapMemory(64 << 10, 16));
   private final MemoryEngine engine = new MemoryEngine(slabs, MOST_VALUE_BYTES, 1);
-  private final Draft used = new Draft();
+  private final TransactionWorkspace workspace =
+      new TransactionWorkspace(Placement.dealt(1), Knobs.DEFAULT);
+  private final Draft used = workspace.draft;
   private final Transactions transactions =
-      new Transactions(engine, new SessionTable(slabs, (id, evicted) -> {}), used);
+      new Transactions(engine, new SessionTable(slabs, (id, evicted) -> {}), workspace);
 
   @Test
   void aUsedDraftDoesWhatANewOneDoes() throws IllegalAccessException {
@@ -56,10 +60,11 @@ class DraftTest {
       fresh.make(engine, index, logTimeMillis, PendingTtlReset.NONE);
 
       scramble();
-      transactions.flags(0);
+      used.leases().prepare(0, 0);
       transactions.prefetch(index, entry, 0, entry.limit());
-      transactions.draft(index, logTimeMillis);
+      used.make(engine, index, logTimeMillis, PendingTtlReset.NONE);
       assertEquals(effects(fresh), effects(used), "transaction " + index);
+      transactions.giveToSnapshot(() -> true);
       transactions.commit();
       IntStream.range(0, used.clauses().count())
           .filter(used::changes)

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import static io.apexkv.kernel.store.wal.BatchFormat.*;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.io.Sectors;
 import java.nio.ByteBuffer;
 
@@ -263,7 +264,9 @@ final class BatchWriter {
           at += RECORD_HEADER_BYTES + GROUP_HEAD_BYTES;
         }
       }
+      Check.that(at == prefixBytes, "a segment begins with as many heads as it announces", at);
     }
+    Check.that(contentBytes <= payloadBytes, "a batch leaves space for its heads", contentBytes);
     int bytes = Sectors.sectoredBytes(contentBytes);
     Sectors.spread(prefix, 0, prefixBytes, batch, 0, 0);
     Sectors.pad(batch, 0, bytes, contentBytes);

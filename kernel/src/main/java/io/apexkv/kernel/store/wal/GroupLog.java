@@ -129,6 +129,8 @@ final class GroupLog {
    * @return whether the log begins later now
    */
   boolean forgetBefore(long segment) {
+    long lastGone = index.lastIndexBefore(segment);
+    Check.that(lastGone < firstPinning(), "only covered or parked entries leave the log", lastGone);
     parked.forgetTo(coveredIndex);
     index.holes().forgetBefore(segment);
     return index.forgetBefore(segment, parked.isEmpty() ? Long.MAX_VALUE : coveredIndex + 1);
@@ -234,11 +236,16 @@ final class GroupLog {
       filled(fillIndex, fillCount, position);
       fillCount = 0;
     }
-    term = stagedTerm;
-    votedFor = stagedVotedFor;
+    voteBecameDurable();
     life = stagedLife;
     lastIndex = index.lastIndex();
     lastTerm = index.lastTerm();
+    Check.that(lastIndex == stagedLastIndex, "a batch's directory has each staged entry", group);
+  }
+
+  void voteBecameDurable() {
+    term = stagedTerm;
+    votedFor = stagedVotedFor;
   }
 
   /** Nothing is staged beyond what is durable. */
@@ -272,6 +279,23 @@ final class GroupLog {
       }
     }
     return content.withHardStates(rows);
+  }
+
+  /** Checks the index against the parked files, and against the bounds of the shared log. */
+  void audit(long firstPosition, long lastPosition) {
+    index.audit(firstPosition, lastPosition);
+    long needed = firstPinning();
+    Check.that(needed > index.lastIndex() || index.isLogged(needed), "no entry is lost", needed);
+    Check.that(index.lastIndex() <= stagedLastIndex, "the index has no void entry", group);
+    Check.that(
+        !index.holds(index.lastIndex()) || index.lastTerm() <= stagedTerm,
+        "the term precedes its entries");
+    long lastParked = 0;
+    for (ParkedFileIndex run : parked.runs()) {
+      Check.that(run.firstIndex() > lastParked, "parked files do not overlap", lastParked);
+      lastParked = run.lastIndex();
+    }
+    Check.that(lastParked <= index.lastIndex(), "a parked entry is in the log", lastParked);
   }
 
   /** Where a read of an entry begins; -1 unless the shared log has it in its usual place. */

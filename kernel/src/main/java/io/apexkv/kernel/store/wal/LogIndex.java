@@ -228,6 +228,21 @@ final class LogIndex {
     return mark + 1 < marks ? markIndexes[mark + 1] - 1 : lastIndex;
   }
 
+  /** Checks the marks and the runs of terms. Batches lie between the two positions. */
+  void audit(long firstPosition, long lastPosition) {
+    for (int i = 0; i < marks; i++) {
+      long position = markPositions[i];
+      Check.that(holds(markIndexes[i]) && markIndexes[i] <= lastOf(i), "marks ascend", i);
+      Check.that(position >= firstPosition && position <= lastPosition, "a mark is in the log", i);
+      Check.that(i == 0 || markPositions[i - 1] <= position, "later entries are written later", i);
+    }
+    Check.that(runs == 0 ? !holds(firstIndex) : runIndexes[0] == firstIndex, "entries have terms");
+    for (int i = 0; i < runs; i++) {
+      Check.that(runIndexes[i] <= endOfRun(i), "each run of terms has an entry", i);
+      Check.that(runTerms[i] >= termBefore(runIndexes[i]), "terms ascend", runTerms[i]);
+    }
+  }
+
   private boolean isFar(long position) {
     long marked = markPositions[marks - 1];
     return segmentOf(position) != segmentOf(marked)

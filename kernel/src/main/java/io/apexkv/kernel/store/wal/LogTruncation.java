@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.superblock.Superblock;
@@ -81,6 +82,7 @@ final class LogTruncation {
    * @param mapCommitIndex up to which the rest of the log of group 0 is known to be committed
    */
   void begin(long mapCommitIndex) {
+    Check.that(step == Step.WAITS, "a log is cut once in a boot");
     step = Step.NOTES;
     Superblock current = superblocks.current();
     current = current.with(current.endedDoubts().withoutDamage());

@@ -48,26 +48,17 @@ final class Recovery {
   private FileList files = FileList.read(ByteBuffer.allocate(0), 0, 0);
   private long nextSuperblock;
 
-  Recovery(
-      Config config,
-      Disk disk,
-      Sectors sectors,
-      ByteBuffer buffer,
-      SuperblockPair superblocks,
-      LogReplay replay,
-      Settling settling,
-      RepairTracker repairs,
-      Halt halt) {
-    this.config = config;
-    this.disk = disk;
-    this.sectors = sectors;
-    this.segmentBytes = config.limits().walSegmentBytes();
-    this.window = new LogWindow(disk, buffer, segmentBytes, halt);
+  Recovery(LogContext context, SuperblockPair superblocks, LogReplay replay, Settling settling) {
     this.superblocks = superblocks;
     this.replay = replay;
     this.settling = settling;
-    this.repairs = repairs;
-    this.halt = halt;
+    config = context.config();
+    disk = context.disk();
+    sectors = context.sectors();
+    repairs = context.repairs();
+    halt = context.halt();
+    segmentBytes = context.segmentBytes();
+    window = new LogWindow(disk, context.window(), segmentBytes, halt);
   }
 
   void begin() {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.store.io.Disk;
@@ -169,6 +170,7 @@ final class Segments {
 
   /** The log needs nothing before this segment any more: files become spare. */
   void beginAt(long segment) {
+    Check.that(segment <= files.last(), "the log keeps its last segment", segment);
     begin = segment;
     mayShrink = true;
     if (refused) {
@@ -270,6 +272,9 @@ final class Segments {
   }
 
   private void record(LogFiles extended) {
+    Check.that(!isRecording(), "one change of the log's files is in flight");
+    Check.that(extended.first() <= begin, "only a segment that is not needed is reused", begin);
+    Check.that(extended.last() >= files.last(), "a recorded segment stays", files.last());
     recorded = extended;
     recordingVersion = superblocks.write(superblocks.current().withLog(extended));
   }

@@ -10,7 +10,6 @@ import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.Disk;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Known;
-import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.superblock.LogFiles;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
@@ -18,6 +17,7 @@ import io.apexkv.kernel.store.superblock.SuperblockStore;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * The end of a recovery: makes the disk what the superblock is about to say, then writes that. A
@@ -28,14 +28,14 @@ import java.util.List;
  */
 final class Settling {
 
+  private final LogContext context;
   private final Disk disk;
-  private final Sectors sectors;
   private final LogReplay replay;
   private final int segmentBytes;
   private final SuperblockPair superblockFiles;
   private final LogWipe wipe;
   private final RepairTracker repairs;
-  private final Wal wal;
+  private final BiConsumer<OpenLog, LogEnd> opened;
   private final Halt halt;
 
   private @Nullable Superblock content;
@@ -44,27 +44,24 @@ final class Settling {
   private List<DamagedRange> zeros = List.of();
   private List<FileId> unrecorded = List.of();
   private @Nullable SuperblockStore superblocks;
-  private boolean hasEnded;
+  private @Nullable OpenLog log;
 
+  /** {@code opened} gets the result of recovery. */
   Settling(
-      Disk disk,
-      Sectors sectors,
+      LogContext context,
       LogReplay replay,
-      int segmentBytes,
       SuperblockPair superblockFiles,
       LogWipe wipe,
-      RepairTracker repairs,
-      Wal wal,
-      Halt halt) {
-    this.disk = disk;
-    this.sectors = sectors;
+      BiConsumer<OpenLog, LogEnd> opened) {
+    this.context = context;
     this.replay = replay;
-    this.segmentBytes = segmentBytes;
     this.superblockFiles = superblockFiles;
     this.wipe = wipe;
-    this.repairs = repairs;
-    this.wal = wal;
-    this.halt = halt;
+    this.opened = opened;
+    disk = context.disk();
+    segmentBytes = context.segmentBytes();
+    repairs = context.repairs();
+    halt = context.halt();
   }
 
   /**
@@ -105,11 +102,11 @@ final class Settling {
   }
 
   private void createFirst() {
-    LogFiles log = content().log();
-    if (log.isEmpty()) {
-      FileId first = log.next();
-      content = content().withLog(log.extended());
-      disk.create(first, segmentBytes, sectors.blanks(first), this::firstCreated);
+    LogFiles files = content().log();
+    if (files.isEmpty()) {
+      FileId first = files.next();
+      content = content().withLog(files.extended());
+      disk.create(first, segmentBytes, context.sectors().blanks(first), this::firstCreated);
     } else if (end.loss() == null) {
       wipeUnused();
     } else {
@@ -173,11 +170,11 @@ final class Settling {
   /** Recovery ends when older programs refuse the directory; from then on the log wants to know. */
   private void superblockDurable() {
     SuperblockStore store = Known.value(superblocks, "the superblock was written by its store");
-    if (hasEnded) {
-      wal.superblockDurable();
+    if (log != null) {
+      log.superblockDurable();
     } else if (store.durableLevel() >= ClusterLevel.OLDEST) {
-      hasEnded = true;
-      wal.recovered(replay, store, end);
+      log = new OpenLog(context, replay, store, wipe, end);
+      opened.accept(log, end);
     }
   }
 

@@ -5,9 +5,9 @@
  *
  * <ul>
  *   <li><em>batch</em>: what becomes durable at once, of all groups ({@link
- *       io.apexkv.kernel.store.wal.Wal} writes it, {@code BatchWriter} builds it, {@code
- *       BatchReader} reads it back). Batches form a <em>chain</em>: each names the one before, and
- *       proves that it was durable, since at most one is in flight.
+ *       io.apexkv.kernel.store.wal.Wal} stages it, {@code BatchWriter} builds it, {@code
+ *       GroupCommit} writes it, {@code BatchReader} reads it back). Batches form a <em>chain</em>:
+ *       each names the one before, and proves that it was durable, since at most one is in flight.
  *   <li><em>segment</em>: a part of the log, of fixed size, in a file. <em>Head</em>: the state of
  *       a group where a segment begins. Files form a ring, {@code LogFiles}: when {@code LogFront}
  *       finds that snapshots cover a segment, a later one is written over it. {@code Segments} gets
@@ -18,7 +18,8 @@
  *       LogTruncation}.
  *   <li>recovery: {@code Recovery} reads the directory, {@code StartScan} finds where to begin,
  *       {@code LogScan} reads the log with {@code ChainScan} and {@code TailScan}, {@code
- *       LogReplay} applies its records, {@code Settling} makes the disk ready to go on.
+ *       LogReplay} applies its records, {@code Settling} makes the disk ready to go on. The result
+ *       is an {@code OpenLog}, whose {@code LogPhase} says what it may write.
  *   <li><em>mark</em>: where in the log to look for an index: {@code LogIndex}; {@code LogReader}
  *       brings entries that left memory back.
  *   <li><em>spoiled</em>: a file in which the running node has found damage. {@code LogSalvage}

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.TimerQueue;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A disk without room for another log segment: the log goes on to its end, and waits there. */
@@ -149,6 +151,35 @@ class FullDiskTest {
     assertTrue(node.wal.idle(), node.haltMessage);
     assertEquals(4, node.recovered.group(1).term);
     assertEquals(2, node.recovered.group(1).votedFor);
+  }
+
+  /** The group gets a head with its first term, and the very next batch begins a segment. */
+  @Test
+  void aFirstVoteWhileTheNextSegmentIsRecordedGetsItsHead() {
+    node.hardState(1, 3, 1);
+    fill();
+    writeToTheEnd();
+    disk.full = false;
+    node.wal.time(now);
+    node.wal.time(now + SECOND);
+    while (!node.wal.awaitsSuperblock()) {
+      node.queue.emit(disk);
+      disk.complete(0, node.queue);
+    }
+    assertTrue(node.wal.takesOnlyVotes());
+    assertTrue(node.wal.hardState(0, 1, 2));
+    node.wal.submit();
+    node.settle();
+    List<Long> heads = new ArrayList<>();
+    LogVisitor visitor =
+        new LogVisitor() {
+          @Override
+          public void head(long group, long lastIndex, long lastTerm) {
+            heads.add(group);
+          }
+        };
+    assertEquals(List.of(), WalNode.check(disk, visitor).damages());
+    assertEquals(List.of(1L, 2L, 0L, 1L, 2L), heads, "of both segments");
   }
 
   @Test
