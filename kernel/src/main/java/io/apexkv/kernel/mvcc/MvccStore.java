@@ -201,6 +201,7 @@ public final class MvccStore {
 
   private boolean begins(long version) {
     if (isApplying) {
+      Check.that(version == writer.entry(), "only the entry that has begun continues", version);
       return false;
     }
     isApplying = true;
@@ -237,6 +238,7 @@ public final class MvccStore {
 
   /** The entry is applied. */
   public void end() {
+    Check.that(writer.changes() == 0, "each change belongs to a revision", writer.changes());
     isApplying = false;
     isSummarized &= isTransaction;
     entries++;
@@ -247,5 +249,23 @@ public final class MvccStore {
     counts.clear();
     isApplying = false;
     isSummarized = false;
+  }
+
+  /** Checks the cached summary and counts, and each keyspace's metadata. */
+  public void audit() {
+    if (isApplying || engine.hasGivenUp()) {
+      return;
+    }
+    if (isSummarized) {
+      boolean hadAny = hasAny;
+      long cachedMillis = dueMillis;
+      isSummarized = false;
+      Check.that(hasAny() == hadAny && dueMillis == cachedMillis, "the summary is current");
+    }
+    for (int last = 0; summarized.loadAfter(last); last = summarized.id) {
+      if (summarized.state != KeyspaceMetadata.DROPPED) {
+        new KeyspaceAudit(engine, summarized).run();
+      }
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.mvcc;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
@@ -53,6 +54,7 @@ final class VersionChain {
   boolean seekBefore(ChangeId bound) {
     while (!version.id.isBefore(bound)) {
       ChangeId next = towards(version, bound);
+      Check.that(next.isBefore(version.id), "a chain leads to older versions", next.revision);
       if (!next.isNone() && !source.fetch(item.change(metadata.id, next))) {
         return false;
       }

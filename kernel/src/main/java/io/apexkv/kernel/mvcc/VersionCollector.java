@@ -1,6 +1,7 @@
 package io.apexkv.kernel.mvcc;
 
 import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
 
@@ -41,6 +42,7 @@ final class VersionCollector {
   boolean resume() {
     for (; context.hasItem(); context.cursor.advance(), left--) {
       change.read(context.cursor.item());
+      Check.that(change.id.revision <= metadata.gcRevision, "a readable version is not collected");
       VersionHeader.keyOfChange(context.cursor.item(), key);
       metadata.gcProgress.set(change.id);
       if (!context.knobs.hasLeft(Knob.MVCC_GC_CHANGES, left)) {

@@ -55,6 +55,10 @@ final class VersionWriter {
     changes = 0;
   }
 
+  long entry() {
+    return entry;
+  }
+
   /** The version of the log entry that wrote a head. */
   static long entryOf(ValueRef head) {
     return head.buffer().getLong(head.offset() + ENTRY_AT);

@@ -59,6 +59,13 @@ final class StorageSubsystem {
     return lsm;
   }
 
+  void audit() {
+    slabs.audit();
+    disk.audit();
+    wal.audit();
+    lsm.audit();
+  }
+
   long nextDeadlineNanos(long nowNanos) {
     long deadline = Math.min(snapshots.nextDeadlineNanos(nowNanos), lsm.nextDeadlineNanos());
     return Math.min(deadline, Math.min(diskWatch.nextDeadlineNanos(), wal.nextDeadlineNanos()));

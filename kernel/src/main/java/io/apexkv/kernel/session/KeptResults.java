@@ -1,6 +1,7 @@
 package io.apexkv.kernel.session;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Records;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -133,6 +134,7 @@ public final class KeptResults {
         resultBytes -= lengthIn(slot);
         shares.add(row.id(), -lengthIn(slot));
         slabs.free(slot);
+        Check.that(slots > 0 ? resultBytes > 0 : resultBytes == 0, "results are freed once", slots);
       }
     }
   }
@@ -162,6 +164,11 @@ public final class KeptResults {
       if (row.answer(number) == IN_SLOT) {
         int slotLength = lengthIn(row.result(number));
         usage.add(row.id(), slotLength);
+        long slot = row.result(number);
+        long digest =
+            Bytes.hash64(
+                slabs.buffer(slot), Records.offset(slot) + RESULTS, slotLength, DIGEST_SEED);
+        Check.that(digest == digest(slot), "nobody else writes to a slot of results", number);
         saved += SavedSession.FIXED_BYTES + slotLength;
       }
     }

@@ -331,7 +331,9 @@ public final class SessionTable {
    */
   public void remember(long id, long number, int answer, long result) {
     Check.that(find(id), "an answer is remembered right after admission", id);
+    Check.that(number >= row.lowest() && row.answer(number) == NEW, "a command is applied once");
     makeRoom(id, number);
+    Check.that(number - row.lowest() < 1L << row.answerBits(), "each answer has its own place");
     row.setAnswer(number, answer, result);
   }
 
@@ -484,11 +486,15 @@ public final class SessionTable {
             previous != Records.NONE || list.oldestLivesUntilMillis() == each.livesUntilMillis(),
             "the next expiry is that of the oldest session");
         previousMillis = each.usedMillis();
+        Check.that(each.hasWorked() == list.equals(worked), "only a fresh session is listed so");
+        Check.that(each.id() != rowId || row.address() == at, "the cached session has not moved");
         savedBytes += results.recount(each, usage);
         listed++;
       }
     }
     Check.that(listed == size(), "each session is listed", listed);
+    Check.that(
+        rowId == NO_SESSION || records.find(rowId) != Records.NONE, "the cached session exists");
     Check.that(savedBytes == results.savedBytes(), "cached results add up", savedBytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.session;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Records;
 
 /** Sessions in the order of their last use: a doubly linked list through their rows. */
@@ -42,6 +43,8 @@ final class UseOrder {
   void remove(SessionRow row) {
     long older = row.older();
     long newer = row.newer();
+    Check.that((older == Records.NONE) == (oldest == row.address()), "only the oldest is first");
+    Check.that((newer == Records.NONE) == (newest == row.address()), "only the newest is last");
     if (newer == Records.NONE) {
       newest = older;
     } else {

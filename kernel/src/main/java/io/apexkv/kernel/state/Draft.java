@@ -204,8 +204,12 @@ final class Draft {
     writer[clause] = previous < 0 ? clause : writer[previous];
     if (item == UNCHANGED) {
       int key = clauses.keyOffset(clause);
-      return engine.get(hashes[clause], clauses.buffer(), key, clauses.keyLength(clause), current)
-          && current.expiresAtMillis() > logTimeMillis;
+      boolean isLive =
+          engine.get(hashes[clause], clauses.buffer(), key, clauses.keyLength(clause), current)
+              && current.expiresAtMillis() > logTimeMillis;
+      boolean lacksValue = isLive && current.isTruncated() && clauses.kind(clause).readsValue();
+      Check.that(!lacksValue, "a clause that reads a value has fetched all of it", clause);
+      return isLive;
     }
     if (item != ABSENT) {
       current.set(items, item);

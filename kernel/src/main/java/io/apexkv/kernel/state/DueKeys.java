@@ -2,6 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
@@ -57,9 +58,17 @@ public final class DueKeys {
     this.knobs = knobs;
     delete =
         due -> {
+          Check.that(due.expiresAtMillis() <= toMillis, "a tick removes only due keys", toMillis);
+          long balance = leftBytes - storedBytes();
           leftBytes -= due.fullItemBytes();
           steps.delete.accept(due);
+          // Replicas agree on the stored bytes, but not on what they have read of an item.
+          Check.that(leftBytes - storedBytes() == balance, "a tick pays for the bytes it frees");
         };
+  }
+
+  private long storedBytes() {
+    return engine.bytes() + engine.size() * Items.HEADER_BYTES;
   }
 
   private boolean isWithinBatch(int keys) {

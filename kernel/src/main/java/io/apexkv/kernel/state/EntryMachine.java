@@ -104,6 +104,9 @@ public interface EntryMachine {
     return false;
   }
 
+  /** Checks the caches and indexes against the engine. The state must be loaded. */
+  default void audit() {}
+
   /** Forgets the entry in progress, because the state is discarded. */
   default void forgetBegun() {}
 

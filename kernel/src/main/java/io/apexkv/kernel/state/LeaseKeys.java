@@ -1,5 +1,6 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.LeaseEnd;
@@ -23,14 +24,18 @@ final class LeaseKeys {
   private final IncrementalKeyTask steps;
   private final Consumer<ValueRef> renew;
   private long newEnd;
+  private long changedLease;
   private boolean isCounting;
 
   LeaseKeys(Engine engine) {
     steps = new IncrementalKeyTask(engine, this::allowsMore);
     renew =
-        key ->
-            engine.replaceExpiry(
-                engine.hash(key), key.buffer(), key.keyOffset(), key.keyLength(), newEnd);
+        key -> {
+          Check.that(
+              key.lease() == changedLease, "a renewal changes only its own keys", key.lease());
+          engine.replaceExpiry(
+              engine.hash(key), key.buffer(), key.keyOffset(), key.keyLength(), newEnd);
+        };
   }
 
   /** Estimates the work of a renewal, from the keys in memory. It moves {@code item}. */
@@ -50,6 +55,7 @@ final class LeaseKeys {
    */
   IncrementalKeyTask change(long lease, long expiresAtMillis, long end) {
     newEnd = end;
+    changedLease = lease;
     isCounting = false;
     steps.cursor.openLease(lease, expiresAtMillis, end != DraftLeases.REVOKED);
     return steps.begin(end == DraftLeases.REVOKED ? steps.delete : renew);

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Engine;
@@ -202,6 +203,7 @@ public final class LongTransaction {
   /** Releases the workspace: the transaction is done, or its state is discarded. */
   void end() {
     if (evaluator != null) {
+      Check.that(equals(drafts.holder), "long transactions run one at a time");
       evaluator.close();
       drafts.holder = null;
       drafts.isWanted = false;

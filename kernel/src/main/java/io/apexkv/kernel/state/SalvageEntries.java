@@ -32,6 +32,11 @@ final class SalvageEntries implements EntryHandler {
     purge = newPurge;
   }
 
+  /** Whether a salvage has yet to make the items consistent. */
+  boolean isPurging() {
+    return purge != null || job != null;
+  }
+
   /** Runs the part of the purge that precedes the replay of any entry; true if none is left. */
   boolean purgeBefore(CurrentEntry entry) {
     if (purge == null || !purge.blocksReplay()) {

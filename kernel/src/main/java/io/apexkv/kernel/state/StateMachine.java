@@ -315,4 +315,17 @@ public final class StateMachine implements EntryMachine {
         ? history.inlineReads(buffer, entry)
         : null;
   }
+
+  @Override
+  public void audit() {
+    if (salvages.isPurging()) {
+      return;
+    }
+    records.audit();
+    if (history != null) {
+      boolean isIdle = current.stage() == Stage.NONE;
+      Check.that(!isIdle || !history.revisions.isApplying(), "MVCC work ends with its entry");
+      history.revisions.audit();
+    }
+  }
 }

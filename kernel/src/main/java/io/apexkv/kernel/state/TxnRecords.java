@@ -1,5 +1,6 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
@@ -229,5 +230,26 @@ public final class TxnRecords {
 
   private long hash(ByteBuffer key) {
     return engine.hash(key, 0, HiddenKeys.BYTES);
+  }
+
+  /** Checks the index and the locks against the stored records. */
+  void audit() {
+    TxnRecords stored = new TxnRecords(engine, () -> {});
+    stored.reload();
+    Check.that(stored.parts.size() == parts.size(), "each intent and receipt is indexed");
+    Check.that(stored.decisions.size() == decisions.size(), "each decision is indexed");
+    Check.that(stored.locks.size() == locks.size(), "only intents lock keys", locks.size());
+    stored.forEachPart(
+        part -> {
+          Part owner = intentOn(new KeySet(part.keys, null));
+          Check.that(
+              owner == null ? part.keys.isEmpty() : owner.id == part.id,
+              "an intent locks its keys");
+        });
+    stored.forEachDecision(
+        (_, decision) -> {
+          TxnDecision.Command command = decision.command();
+          Check.that(!command.hasSession() || isDecided(command), "a retry finds its decision");
+        });
   }
 }

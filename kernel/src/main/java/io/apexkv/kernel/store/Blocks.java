@@ -157,6 +157,7 @@ final class Blocks {
   /** Gives a block back; of the chunks of its share that are empty then, one is kept. */
   void free(long address, int order) {
     int block = blockNumber(address);
+    Check.that(freeOrder[block] == NOT_FREE, "a freed block was in use", block);
     usedBlocks -= 1 << order;
     int merged = order;
     while (merged < topOrder && freeOrder[block ^ (1 << merged)] == merged) {
@@ -234,5 +235,19 @@ final class Blocks {
     }
     freeCount[order]--;
     freeOrder[block] = NOT_FREE;
+  }
+
+  void audit() {
+    long blocks = usedBlocks;
+    for (int order = 0; order <= topOrder; order++) {
+      int count = 0;
+      for (int block = freeHead[order]; block != 0; block = next[block]) {
+        count += freeOrder[block] == order ? 1 : 0;
+      }
+      Check.that(count == freeCount[order], "free blocks add up", order);
+      blocks += (long) count << order;
+    }
+    Check.that(blocks == (long) heldChunks << topOrder, "each block is free or used", blocks);
+    Check.that(overflowChunks == overflow.cardinality(), "overflow chunks add up");
   }
 }

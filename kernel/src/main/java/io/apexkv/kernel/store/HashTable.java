@@ -1,7 +1,9 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 /**
  * A table from 64-bit hashes to addresses that grows and shrinks a page at a time: extendible
@@ -224,6 +226,24 @@ final class HashTable {
   /** The overflow page after another one, or -1. */
   int nextOverflow(int page) {
     return nextOverflow[page];
+  }
+
+  /** Checks each page's count, and visits its addresses. Returns their number. */
+  long audit(LongConsumer addresses) {
+    long entries = 0;
+    for (int page = 0; page < pageNumbers; page++) {
+      int count = 0;
+      for (int slot = 0; pageCount[page] > 0 && slot < TablePage.SLOTS; slot++) {
+        long address = addressAt(location(page, slot));
+        if (address != Blocks.NONE) {
+          addresses.accept(address);
+          count++;
+        }
+      }
+      Check.that(count == pageCount[page], "a page's entries add up", page);
+      entries += count;
+    }
+    return entries;
   }
 
   static long location(int page, int slot) {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.store;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
@@ -83,5 +84,20 @@ public final class KeyCounter {
 
   public long keys() {
     return keys;
+  }
+
+  /** Recounts the keys, if all are counted and in memory. */
+  public void audit() {
+    if (next == null && !engine.mayWait()) {
+      ValueRef item = new ValueRef();
+      long recounted = 0;
+      for (boolean has = ResidentKeys.seek(engine, KeySpan.OPEN, 0, item);
+          has;
+          has = ResidentKeys.step(engine, false, item)) {
+        recounted +=
+            RevisionKeys.isReserved(item.buffer(), item.keyOffset(), item.keyLength()) ? 0 : 1;
+      }
+      Check.that(recounted == keys, "the visible keys add up", keys);
+    }
   }
 }

@@ -177,6 +177,7 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public void store(long keyHash, ByteBuffer buffer, int item) {
+    Check.that(!Items.isTruncated(buffer, item), "only a whole item is stored");
     int itemBytes = Items.bytes(buffer, item);
     long location =
         locate(keyHash, buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item));
@@ -252,6 +253,9 @@ public final class MemoryEngine implements Engine {
   public void overwrite(long keyHash, ByteBuffer buffer, int item) {
     long location =
         locate(keyHash, buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item));
+    Check.that(
+        location >= 0 && itemBytes(addressAt(location)) == Items.bytes(buffer, item),
+        "an item is overwritten by one of its size");
     sweep.beforeChange(location);
     expiring.overwrite(addressAt(location), buffer, item);
   }
@@ -570,6 +574,7 @@ public final class MemoryEngine implements Engine {
     long items = 0;
     long itemBytes = 0;
     long renewableBytes = 0;
+    long renewables = 0;
     long expiringItems = 0;
     for (boolean has = firstFrom(KeySpan.OPEN, 0, 0, each); has; has = step(false, each)) {
       Check.that(locate(each) >= 0, "the hash table has each ordered key");
@@ -580,13 +585,17 @@ public final class MemoryEngine implements Engine {
       visitor.accept(each);
       itemBytes += each.itemBytes();
       renewableBytes += each.isRenewable() ? each.itemBytes() : 0;
+      renewables += each.isRenewable() ? 1 : 0;
       expiringItems += each.expiresAtMillis() == Items.NEVER ? 0 : 1;
       if (each.lease() != Items.NO_LEASE) {
         leaseKeys.put(each.lease(), leaseKeys.get(each.lease()) + 1);
       }
     }
     Check.that(items == size && itemBytes == storedBytes, "a memtable's items add up", items);
-    Check.that(renewableBytes == expiring.renewableBytes(), "renewable items add up");
+    Check.that(
+        renewableBytes == expiring.renewableBytes() && renewables == expiring.renewables(),
+        "renewable items add up");
+    Check.that(table.audit(sweep::audit) == size, "the hash table has only ordered keys", size);
     long dueMillis = firstExpiryMillis();
     for (boolean has = firstToExpire(each); has; has = nextToExpire(each)) {
       Check.that(each.expiresAtMillis() >= dueMillis, "expiry times ascend", dueMillis);

@@ -108,6 +108,10 @@ public final class Slabs {
     blocks.growTo(mostChunks - --lentChunks);
   }
 
+  public int lentChunks() {
+    return lentChunks;
+  }
+
   /** Who frees memory that is lacking. */
   public MemoryReclaimer relief() {
     return relief;
@@ -173,6 +177,7 @@ public final class Slabs {
   /** That entry is applied, or never will be by this leader. */
   public void settle(int bytes) {
     acceptedBytes -= withOverhead(bytes);
+    Check.that(acceptedBytes >= 0, "an accepted entry is settled once", acceptedBytes);
   }
 
   /** The memory set aside for accepted entries. */
@@ -307,6 +312,10 @@ public final class Slabs {
     long slabAddress = blocks.address(slab);
     int offset = freeSlot[slab];
     if (offset != NO_SLOT) {
+      int place = offset - Blocks.offset(slabAddress);
+      Check.that(
+          place >= 0 && place < Blocks.BLOCK_BYTES << classes.slabOrder(sizeClass),
+          "nobody writes to a free slot");
       freeSlot[slab] = blocks.chunk(slabAddress).getInt(offset);
     } else {
       offset = freshSlot[slab];
@@ -350,5 +359,19 @@ public final class Slabs {
     freshSlot = Arrays.copyOf(freshSlot, capacity);
     nextPartial = Arrays.copyOf(nextPartial, capacity);
     previousPartial = Arrays.copyOf(previousPartial, capacity);
+  }
+
+  /** Checks the counts of free slots and blocks against their lists. */
+  public void audit() {
+    for (int sizeClass = 0; sizeClass < partialHead.length; sizeClass++) {
+      long free = 0;
+      for (int slab = partialHead[sizeClass]; slab != 0; slab = nextPartial[slab]) {
+        Check.that(
+            sizeClassOf[slab] == sizeClass && usedSlots[slab] > 0, "a listed slab is in use");
+        free += classes.slabSlots(sizeClass) - usedSlots[slab];
+      }
+      Check.that(free == freeSlots[sizeClass], "free slots add up", sizeClass);
+    }
+    blocks.audit();
   }
 }

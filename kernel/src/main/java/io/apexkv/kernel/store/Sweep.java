@@ -148,6 +148,10 @@ final class Sweep {
     return left;
   }
 
+  void audit(long entry) {
+    Check.that(walking || !isOld(entry), "a sweep that has ended has met every item");
+  }
+
   private boolean isOld(long entry) {
     return (entry & EPOCH) != epoch && entry != Blocks.NONE;
   }

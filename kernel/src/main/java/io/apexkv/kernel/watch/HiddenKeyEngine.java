@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * An engine decorator that keeps {@link HiddenKeys} out of a group's watch history. Every other
@@ -189,6 +190,14 @@ public final class HiddenKeyEngine extends RecordingEngine {
   public void setTotals(long keys, long itemBytes, long digest) {
     counter = null;
     super.setTotals(keys, itemBytes, digest);
+  }
+
+  @Override
+  public void audit(Consumer<ValueRef> visitor) {
+    super.audit(visitor);
+    if (counter != null) {
+      counter.audit();
+    }
   }
 
   @Override

@@ -285,4 +285,14 @@ public final class Disk {
   private static ByteBuffer buffer(Operation operation) {
     return Known.value(operation.buffer, "the operation has a buffer");
   }
+
+  /** Checks the accounting of space against the operations in flight. */
+  public void audit() {
+    long changingBytes = 0;
+    for (Operation op : pool) {
+      boolean changes = op.file != null && (op.kind == Kind.CREATE || op.kind == Kind.DELETE);
+      changingBytes += changes ? op.length : 0;
+    }
+    space.audit(changingBytes);
+  }
 }

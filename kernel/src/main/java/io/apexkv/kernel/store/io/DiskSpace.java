@@ -3,9 +3,11 @@ package io.apexkv.kernel.store.io;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -189,5 +191,17 @@ public final class DiskSpace {
     kindBytes[file.kind().ordinal()] -= bytes;
     ownBytes -= bytes;
     return bytes;
+  }
+
+  /** Checks the totals against the sizes of the files. */
+  void audit(long inFlightBytes) {
+    Check.that(changingBytes == inFlightBytes, "creations and deletions add up", changingBytes);
+    long[] recounted = new long[kindBytes.length];
+    long bytes = 0;
+    for (FileId file : sizes.keySet()) {
+      recounted[file.kind().ordinal()] += bytes(file);
+      bytes += bytes(file);
+    }
+    Check.that(bytes == ownBytes && Arrays.equals(recounted, kindBytes), "file sizes add up");
   }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -164,5 +165,19 @@ final class BlockCache {
 
   long hits() {
     return hits;
+  }
+
+  /** Checks that each address leads to the header of its block. */
+  void audit() {
+    Check.that(ring.size() == chunks.size(), "each chunk of the cache is in its ring");
+    int found = 0;
+    for (Chunk chunk : ring) {
+      ByteBuffer buffer = chunk.buffer;
+      for (int at = 0; at < chunk.usedBytes; at += HEADER_BYTES + buffer.getInt(at + LENGTH)) {
+        long key = cacheKey(buffer.getLong(at), buffer.getInt(at + OFFSET));
+        found += addresses.get(key) == address(chunk, at) ? 1 : 0;
+      }
+    }
+    Check.that(found == addresses.size(), "each address leads to its block", found);
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Items;
@@ -363,6 +364,8 @@ final class BlockReader {
     usedPages.clear(read.firstPage, read.firstPage + read.pages());
     inFlight--;
     pendingBytes -= read.bytes;
+    Check.that((inFlight == 0) == usedPages.isEmpty(), "only a read in flight holds pages");
+    Check.that(inFlight > 0 || !waiting.isEmpty() || pendingBytes == 0, "pending reads add up");
     read.table = null;
     if (unused.size() < 2 * knobs.get(Knob.INFLIGHT_BLOCK_READS)) {
       unused.addLast(read);

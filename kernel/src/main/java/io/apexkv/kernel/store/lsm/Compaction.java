@@ -201,6 +201,9 @@ final class Compaction implements TableSource {
     runs = runs.with(trimmed);
     if (table != null) {
       runs = runs.plus(output, runs.runs().size() - olderRuns, table);
+      Check.that(
+          !hasOldestRun() || runs.runs().getLast().number() == output,
+          "only the oldest run drops tombstones");
       range =
           range.from(
               ByteBuffer.allocate(lastKey.length() + 1)

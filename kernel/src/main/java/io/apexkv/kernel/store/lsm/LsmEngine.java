@@ -504,4 +504,26 @@ final class LsmEngine extends ForwardingEngine {
   boolean isSettled(SortedRun run) {
     return !isLoading && !(isFlushing && run.number() == history.lastFlushedRun());
   }
+
+  /** Checks the totals against the memtable and the tables. Returns the pinned bytes. */
+  long auditTotals() {
+    if (!isLoading && !repair.hasGivenUp() && !versions.isInvalid() && !schema.hasLosses()) {
+      ValueRef each = new ValueRef();
+      long liveKeys = 0;
+      long liveBytes = 0;
+      for (boolean has = memtable.firstFrom(KeySpan.OPEN, 0, 0, each);
+          has;
+          has = memtable.step(false, each)) {
+        liveKeys += each.isTombstone() ? 0 : 1;
+        liveBytes += each.isTombstone() ? 0 : each.itemBytes();
+      }
+      Check.that(isTiered || versions.current().isEmpty(), "reads consult the tables");
+      long coldKeys = size() - liveKeys;
+      long coldBytes = itemBytes() - liveBytes;
+      Check.that(
+          coldKeys >= 0 && coldBytes >= coldKeys * Items.HEADER_BYTES, "keys add up", coldKeys);
+      Check.that(coldBytes <= versions.current().itemBytes(), "the tables have all other keys");
+    }
+    return diskTier.pins().bytes();
+  }
 }

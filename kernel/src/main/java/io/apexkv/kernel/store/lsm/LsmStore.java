@@ -8,6 +8,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.base.Streams;
@@ -536,5 +537,18 @@ public final class LsmStore implements SnapshotListener {
   /** Reports what is held for requests. */
   public void forEachHeldResource(BiConsumer<String, Long> visitor) {
     scheduler.forEachHeldResource(visitor);
+  }
+
+  /** Checks the versions and totals of all trees, and what they share. */
+  public void audit() {
+    long pinnedBytes = 0;
+    for (GroupSchedule each : groups) {
+      each.versions.audit();
+      pinnedBytes += each.engine.auditTotals();
+    }
+    scheduler.audit(pinnedBytes);
+    budget.cache().audit();
+    long lentBytes = (long) slabs.lentChunks() * config.memory().chunkBytes();
+    Check.that(budget.lentBytes() == lentBytes, "the cache has what the memtables have lent");
   }
 }

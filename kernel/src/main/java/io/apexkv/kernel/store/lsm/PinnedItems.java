@@ -159,6 +159,10 @@ final class PinnedItems implements Engine.ReadCallback {
     return -1;
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   void clear() {
     lookupId++;
     keys.clear();

@@ -165,4 +165,8 @@ final class ReadScheduler {
     visitor.accept("range reads", (long) pages);
     visitor.accept("point lookups", (long) lastOfKey.size());
   }
+
+  void audit(long recountedBytes) {
+    Check.that(pinnedBytes == recountedBytes, "the pins of all groups add up", pinnedBytes);
+  }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
@@ -37,6 +38,11 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
   private boolean hasSessions;
   private boolean isSwept;
   private boolean isEnded;
+
+  /** The items that may come before the next {@link #mayChange}. */
+  private int reservedItems;
+
+  private boolean isOverdrawn;
 
   /**
    * Begins.
@@ -117,7 +123,22 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
 
   /** Whether an entry may be applied: there is room for the longest item, which it may change. */
   boolean mayChange() {
-    return isSwept || (hasSessions && writer.roomBytes() >= longestItemBytes && !owesRows());
+    boolean hasRoom = hasSessions && writer.roomBytes() >= longestItemBytes && !owesRows();
+    reservedItems = hasRoom ? itemsPerChange() : 0;
+    return isSwept || hasRoom;
+  }
+
+  /** A quorum copy changes together with its mark. */
+  private int itemsPerChange() {
+    return begun.group() == Config.LOCAL_GROUP ? 2 : 1;
+  }
+
+  /**
+   * Whether an item has changed without a {@link #mayChange} of its own. That overflows the writer
+   * only if the items are long and the disk is slow.
+   */
+  boolean isOverdrawn() {
+    return isOverdrawn;
   }
 
   private boolean owesRows() {
@@ -150,7 +171,9 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
       }
     } else if (hasMore()) {
       int stepBytes = Math.min(maxBytes, sweepBytes());
+      reservedItems = Integer.MAX_VALUE;
       isSwept = state.engine().sweep(stepBytes);
+      reservedItems = 0;
       if (!isSwept && stepBytes == Math.min(maxBytes, knobs.get(Knob.SNAPSHOT_SAVE_BYTES))) {
         knobs.reached(Knob.SNAPSHOT_SAVE_BYTES);
       }
@@ -173,6 +196,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
 
   @Override
   public void item(ByteBuffer buffer, int offset, int length) {
+    isOverdrawn |= reservedItems-- <= 0;
     digest += Items.digest(buffer, offset);
     items++;
     itemBytes += length;

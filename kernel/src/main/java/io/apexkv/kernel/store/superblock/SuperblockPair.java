@@ -5,6 +5,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.RepairTracker;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.io.DamagedRange;
 import io.apexkv.kernel.store.io.Disk;
@@ -116,6 +117,7 @@ public final class SuperblockPair {
     int flag = Superblock.IN_TWO_FILES;
     boolean lacksFlag = inUse.contains(Superblock.SECOND_FILE) && !content.has(flag);
     Superblock next = lacksFlag ? content.with(flag) : content;
+    Check.that(copy == null || next.sequence() == copy.sequence() + 1, "copies alternate slots");
     copy = next;
     hasEmptyFile = false;
     int bytes = next.encode(buffer, 0, sectors, payload);

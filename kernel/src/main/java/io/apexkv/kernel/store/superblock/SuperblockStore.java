@@ -86,6 +86,8 @@ public final class SuperblockStore implements SuperblockPair.Owner {
 
   /** Changes the content without a write: the next copy that is written anyway will have it. */
   void amend(Superblock content) {
+    Check.that(
+        content.level() >= current.level(), "a directory's level never falls", content.level());
     current = content.withSequence(current.sequence());
   }
 

@@ -12,6 +12,7 @@ import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.io.Known;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.superblock.Life;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockNotes;
 import io.apexkv.kernel.store.superblock.SuperblockPair;
 import java.nio.ByteBuffer;
@@ -408,6 +409,12 @@ public final class Wal implements LogGauge {
       long end = LogIndex.position(open.commit.last.segment, open.commit.last.offset);
       for (GroupLog log : open.groups) {
         log.audit(LogIndex.position(open.segments.begin(), 0), end);
+      }
+      for (Superblock.HardState row : notes().hardStates()) {
+        GroupLog log = group(row.group());
+        boolean hasVote = log.votedFor == 0 || log.votedFor == row.votedFor();
+        Check.that(
+            row.term() > log.term || (row.term() == log.term && hasVote), "a vote is stored twice");
       }
     }
   }

@@ -122,6 +122,7 @@ public final class TableBuilder {
   public void add(ValueRef item) {
     Check.that(
         item.compareKey(lastKey.buffer(), 0, lastKey.length()) > 0, "the keys of a table ascend");
+    Check.that(!item.isTruncated(), "a table has whole items");
     int bytes = item.itemBytes();
     boolean isPageFull =
         bytes > pageRest() || offset() - blockOffset >= SsTable.PAGE_BYTES || isAtPage();

@@ -1,9 +1,12 @@
 package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.io.DiskSpace;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -384,6 +387,27 @@ public final class VersionSet {
     TreeSet<FileId> obsoleteFiles = new TreeSet<>(files);
     obsoleteFiles.removeAll(needed);
     return obsoleteFiles;
+  }
+
+  /** Checks the order of the current runs, and that no table in use has lost its file. */
+  public void audit() {
+    for (int position = 0; position < current.runs().size(); position++) {
+      SortedRun run = current.runs().get(position);
+      Check.that(
+          run.number() <= lastRun && current.positionOf(run.number()) == position,
+          "each run has its own number");
+      for (int i = 1; i < run.tables().size(); i++) {
+        ByteBuffer first = run.tables().get(i).firstKey();
+        Check.that(KeySpan.compare(run.tables().get(i - 1).firstKey(), first) < 0, "tables ascend");
+      }
+    }
+    TreeSet<FileId> used = new TreeSet<>();
+    addFiles(current, used);
+    addFiles(saved, used);
+    addFiles(saving, used);
+    for (FileId file : used) {
+      Check.that(exists(file) || written.contains(file), "a table in use has its file", file.id());
+    }
   }
 
   private static void addFiles(LsmVersion version, TreeSet<FileId> to) {
