@@ -9,10 +9,11 @@ import java.util.Objects;
 /**
  * The state in which etcd's authentication also protects the nodes' ports, such as the peer ports
  * of {@code as-etcd}. The permissions of the default user then belong to the servers and to etcd's
- * root, and an anonymous client may only monitor. So nobody gains a permission by it.
+ * root. An anonymous client may only monitor, and use other keyspaces that it was granted. So
+ * nobody gains a permission by it.
  *
- * <p>For keyspace 7, the empty role {@code etcd7-peer-port-closed} marks this state. It counts
- * while that keyspace has authentication, also after the keyspace was dropped.
+ * <p>For keyspace 7, the role {@code etcd7-peer-port-closed} marks this state, and has those
+ * grants. It counts while that keyspace has authentication, also after the keyspace was dropped.
  */
 public record ClosedPort(int keyspace) {
 
@@ -43,8 +44,9 @@ public record ClosedPort(int keyspace) {
   /** Removes all markers with a suffix, except that of a keyspace with authentication. */
   private static UserTable mark(UserTable table, int keyspace, String suffix) {
     boolean closes = table.hasEtcdAuth(keyspace);
+    String name = EtcdNames.marker(keyspace, suffix);
     UserTable next =
-        closes ? table.with(new RoleRow(EtcdNames.marker(keyspace, suffix), List.of())) : table;
+        closes && table.roleNamed(name) == null ? table.with(new RoleRow(name, List.of())) : table;
     for (RoleRow role : table.roles()) {
       int marked = EtcdNames.markedKeyspace(role.name(), suffix);
       if (marked != 0 && !(closes && marked == keyspace)) {
@@ -52,6 +54,20 @@ public record ClosedPort(int keyspace) {
       }
     }
     return next;
+  }
+
+  /** The name of the role that marks this state. */
+  public String role() {
+    return EtcdNames.marker(keyspace, CLOSED);
+  }
+
+  /** Closes the ports, but lets anonymous clients read and write these keyspaces. */
+  public UserTable sparing(UserTable table, List<Integer> others) {
+    List<Grant> grants = new ArrayList<>();
+    for (int other : others) {
+      grants.add(new Grant(Permission.WRITE, other, ""));
+    }
+    return table.with(new RoleRow(role(), grants));
   }
 
   /** The stored name for a login: {@code root} is etcd's, unless the table has that very name. */
@@ -62,12 +78,27 @@ public record ClosedPort(int keyspace) {
   /** What a client that is no server may do. */
   Permissions permissionsOf(UserTable table, UserRow user) {
     if (user.id() == Principal.DEFAULT_USER) {
-      return table.permissionsOf(Principal.GUEST);
+      return ofAnonymous(table, table.permissionsOf(user));
     }
     List<String> roles = new ArrayList<>(user.roles());
     if (roles.contains(EtcdNames.root(keyspace))) {
       roles.addAll(Objects.requireNonNull(table.user(Principal.DEFAULT_USER)).roles());
     }
     return table.permissionsOf(user.withRoles(roles));
+  }
+
+  /** Only grants of keys count, in one keyspace that has no authentication. */
+  private Permissions ofAnonymous(UserTable table, Permissions ofDefault) {
+    List<Grant> grants = new ArrayList<>(Objects.requireNonNull(table.roleNamed(role())).grants());
+    grants.removeIf(
+        grant ->
+            !grant.permission().isForKeys()
+                || grant.keyspace() == Grant.EVERY_KEYSPACE
+                || table.hasEtcdAuth(grant.keyspace())
+                || !ofDefault.covers(new Permissions(List.of(grant))));
+    if (ofDefault.has(Permission.MONITOR)) {
+      grants.add(Grant.of(Permission.MONITOR));
+    }
+    return new Permissions(grants);
   }
 }

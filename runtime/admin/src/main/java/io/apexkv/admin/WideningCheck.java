@@ -2,12 +2,15 @@ package io.apexkv.admin;
 
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Permissions;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Refuses changes of the user table that would admit somebody by accident. It judges only the
@@ -18,15 +21,23 @@ public final class WideningCheck {
   private WideningCheck() {}
 
   /**
-   * A certificate that loses its user becomes the default user, or etcd's user of its name.
-   *
-   * @throws UserMistake if that would give it a permission, or leave it an admin
+   * @param ownsPorts whether {@code as-etcd} makes the ports follow the change by itself
+   * @throws UserMistake if the change is unsafe
    */
-  public static void ofCertificates(UserTable last, UserTable next) {
+  public static void ofChange(UserTable last, UserTable next, boolean ownsPorts) {
+    ofCertificates(last, next);
+    if (!ownsPorts) {
+      ofEtcdAuth(last, next);
+    }
+  }
+
+  /** A certificate that loses its user becomes the default user, or etcd's user of its name. */
+  private static void ofCertificates(UserTable last, UserTable next) {
+    Set<Secret> kept = new HashSet<>();
+    next.users().forEach(user -> kept.addAll(user.secrets()));
     for (UserRow user : last.users()) {
       for (Secret secret : user.secrets()) {
-        if (secret.kind() == Secret.Kind.CERTIFICATE
-            && next.users().stream().noneMatch(each -> each.secrets().contains(secret))) {
+        if (secret.kind() == Secret.Kind.CERTIFICATE && !kept.contains(secret)) {
           requireNoGain(secret.text(), user, last.permissionsOf(user), next);
         }
       }
@@ -58,18 +69,11 @@ public final class WideningCheck {
     }
   }
 
-  /**
-   * The nodes' ports must refuse the callers that etcd's authentication refuses.
-   *
-   * @throws UserMistake if the change would let the default user bypass it
-   */
-  public static void ofEtcdAuth(UserTable last, UserTable next) {
+  /** The nodes' ports must refuse the callers that etcd's authentication refuses. */
+  private static void ofEtcdAuth(UserTable last, UserTable next) {
     for (RoleRow role : next.roles()) {
       int keyspace = EtcdNames.markedKeyspace(role.name(), EtcdNames.AUTH_ENABLED);
-      // An import leaves the marker of a dropped keyspace, but not its root.
-      if (next.userNamed(EtcdNames.root(keyspace)) != null
-          && next.bypassesEtcdAuth(keyspace)
-          && !last.bypassesEtcdAuth(keyspace)) {
+      if (keyspace != 0 && isBypassed(next, keyspace) && !last.bypassesEtcdAuth(keyspace)) {
         throw last.hasEtcdAuth(keyspace)
             ? bypass(
                 "Disable that first: 'etcdctl auth disable', or 'apex role remove "
@@ -78,6 +82,30 @@ public final class WideningCheck {
             : restrictDefault();
       }
     }
+  }
+
+  /**
+   * For the start of an endpoint outside {@code as-etcd}. 0.3.0 has enabled authentication there
+   * without protecting the nodes' ports.
+   *
+   * @throws UserMistake if these still admit the callers that the endpoint would refuse
+   */
+  public static void ofEndpoint(UserTable users, int keyspace) {
+    if (isBypassed(users, keyspace)) {
+      throw new UserMistake(
+          "etcd's authentication is enabled, but the nodes' ports serve its keys to the user"
+              + " 'default'.",
+          "With peer TLS, give each client a user, and run 'apex user revoke default admin'."
+              + " Without it, run \"apex role grant "
+              + new ClosedPort(keyspace).role()
+              + " write ''\". Until then, a node starts only without --etcd-port. See"
+              + " docs/reference/etcd.md.");
+    }
+  }
+
+  /** An import leaves the marker of a dropped keyspace, but not its root. */
+  private static boolean isBypassed(UserTable users, int keyspace) {
+    return users.userNamed(EtcdNames.root(keyspace)) != null && users.bypassesEtcdAuth(keyspace);
   }
 
   /** The refusal of etcd's authentication on nodes whose default user reaches its keys. */

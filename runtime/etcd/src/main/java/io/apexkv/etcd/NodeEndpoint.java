@@ -1,6 +1,7 @@
 package io.apexkv.etcd;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.apexkv.admin.WideningCheck;
 import io.apexkv.admin.bootstrap.NodeLauncher;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -192,14 +193,17 @@ public final class NodeEndpoint {
                 meters::activity);
         LocalMember member = LocalMember.start(link, own, this::removed);
         EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
+      if (!settings.ownsCluster) {
+        WideningCheck.ofEndpoint(link.leaderStatus().users(), link.keyspace());
+      }
       awaitUsers(link, logins);
       beforeServing.run();
       endpoint.serve(link, member);
       isServing = true;
       LOG.info("serves the keyspace '{}' to etcd's clients at {}", keyspace, endpoint.url());
 
-      if (!settings.ownsCluster || !node.tls().authenticatesPeers()) {
-        PeerPortMonitor peerPort = new PeerPortMonitor(link, logins, settings.ownsCluster);
+      if (settings.ownsCluster && !node.tls().authenticatesPeers()) {
+        PeerPortMonitor peerPort = new PeerPortMonitor(link, logins);
         do {
           peerPort.check();
         } while (!stopping.await(ClusterLink.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));

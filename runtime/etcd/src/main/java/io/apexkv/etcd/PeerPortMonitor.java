@@ -11,21 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports how far a node's port keeps out the callers that its endpoint refuses, in the log and
- * INFO. Closes a peer port that a release below level 4 has left open.
- *
- * @param isPlainPeerPort whether it is a peer port of {@code as-etcd} that authenticates no peer
+ * Watches a peer port of {@code as-etcd} that authenticates no peer. Reports its risk in the log
+ * and INFO, and closes it if a release below level 4 has left it open.
  */
-record PeerPortMonitor(ClusterLink link, AuthState node, boolean isPlainPeerPort) {
+record PeerPortMonitor(ClusterLink link, AuthState node) {
+
   private static final Logger LOG = LoggerFactory.getLogger(PeerPortMonitor.class);
 
   void check() {
-    if (isPlainPeerPort) {
-      closeIfDue();
-    }
+    closeIfDue();
     UserTable users = link.leaderStatus().users();
     PeerPortRisk risk;
-    if (isPlainPeerPort && (ClosedPort.of(users) != null || node.admitsOnlyMembers())) {
+    if (ClosedPort.of(users) != null || node.admitsOnlyMembers()) {
       risk = PeerPortRisk.FORGED_PEER;
     } else {
       risk = users.bypassesEtcdAuth(link.keyspace()) ? PeerPortRisk.BYPASS : PeerPortRisk.NONE;

@@ -47,13 +47,15 @@ public final class NodeLauncher {
    * @param admission null if the node may also found a cluster
    * @param snapshot the digest of the snapshot that all founders restore, or empty. With it, the
    *     node never joins a running cluster
+   * @param awaitsUsers whether a founder admits only the cluster key until users are stored
    */
   public record FirstStart(
       int groups,
       String zone,
       boolean isStandalone,
       @Nullable Admission admission,
-      String snapshot) {}
+      String snapshot,
+      boolean awaitsUsers) {}
 
   /** The precondition of a node that may only join. */
   public interface Admission {

@@ -10,7 +10,6 @@ final class EtcdAuthFlags {
 
   private static final int MIN_COST = 4;
   private static final int MAX_COST = 31;
-  private static final int DEFAULT_TTL_SECONDS = 300;
 
   private EtcdAuthFlags() {}
 
@@ -27,7 +26,7 @@ final class EtcdAuthFlags {
     return new AuthSettings(
         /* isStrict= */ false,
         cost < MIN_COST ? Secrets.BCRYPT_COST : (int) cost,
-        Duration.ofSeconds(seconds == 0 ? DEFAULT_TTL_SECONDS : seconds),
+        seconds == 0 ? AuthSettings.TOKEN_TTL : Duration.ofSeconds(seconds),
         flags.isSet("client-cert-auth"));
   }
 

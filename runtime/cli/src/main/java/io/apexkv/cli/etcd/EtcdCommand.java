@@ -2,6 +2,7 @@ package io.apexkv.cli.etcd;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.WideningCheck;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.cli.log.Logs;
 import io.apexkv.cli.process.AotCache;
@@ -175,6 +176,7 @@ public final class EtcdCommand extends ApexCommand {
 
   private EtcdEndpoint open(ClusterLink link, EtcdEndpoint.Settings settings)
       throws InterruptedException {
+    WideningCheck.ofEndpoint(link.leaderStatus().users(), link.keyspace());
     if (!PlainTextOption.isSet(spec, System.getenv())) {
       CertificateAgreement.require(link, settings.tls());
     }

@@ -5,6 +5,7 @@ import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.WideningCheck;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.etcd.copy.EtcdCopier;
+import io.apexkv.etcd.link.OtherKeyspaces;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.users.ClosedPort;
@@ -28,7 +29,10 @@ record ImportUserWriter(ClusterConnection cluster, boolean ownsPeerPort, boolean
     implements EtcdCopier.UserWriter {
   @Override
   public void change(int keyspace, UnaryOperator<UserTable> change) throws IOException {
-    List<Integer> live = cluster.histories().names().stream().map(HistoryName::id).toList();
+    List<HistoryName> histories = cluster.histories().names();
+    List<Integer> live = histories.stream().map(HistoryName::id).toList();
+    List<Integer> spared =
+        ownsPeerPort ? List.of() : OtherKeyspaces.of(keyspace, cluster.map(), histories);
     boolean mayClose =
         ownsPeerPort
             || (!hasPeerTls
@@ -40,10 +44,12 @@ record ImportUserWriter(ClusterConnection cluster, boolean ownsPeerPort, boolean
               change.apply(live.contains(keyspace) ? EtcdAuth.withoutDropped(table, live) : table);
           if (mayClose && ClosedPort.of(next) == null) {
             next = ClosedPort.follow(next, keyspace);
+            if (next.hasEtcdAuth(keyspace)) {
+              next = new ClosedPort(keyspace).sparing(next, spared);
+            }
           }
-          WideningCheck.ofCertificates(table, next);
+          WideningCheck.ofChange(table, next, ownsPeerPort);
           if (!ownsPeerPort) {
-            WideningCheck.ofEtcdAuth(table, next);
             requireAdmin(table, next);
           }
           return next;

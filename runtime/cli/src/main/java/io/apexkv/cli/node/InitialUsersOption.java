@@ -2,11 +2,14 @@ package io.apexkv.cli.node;
 
 import io.apexkv.cli.users.UserClient;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.users.UserRules;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.server.access.Secrets;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.SuperblockPaths;
 import io.apexkv.server.tls.ServerTls;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -15,8 +18,10 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /**
- * The option of {@code node} for the users of a new cluster. Only the start that founds the cluster
- * applies it, so an upgrade locks nobody out, and a removed user never returns.
+ * The option of {@code node} for the users of a new cluster. A founder's superblock says from the
+ * beginning that the cluster has users, so the node admits only the cluster key until they are
+ * stored. They can only be the first table, so an upgrade locks nobody out, and a removed user
+ * never returns.
  */
 final class InitialUsersOption {
   private static final Logger LOG = LoggerFactory.getLogger(InitialUsersOption.class);
@@ -40,7 +45,7 @@ final class InitialUsersOption {
           "--initial-users names certificates, but this node demands none.",
           "Give --tls-client-ca, without --client-tls prefer.");
     }
-    String problem = UserRules.problem(UserTable.OPEN, addedTo(UserTable.OPEN));
+    String problem = UserRules.problem(UserTable.OPEN, table());
     if (!problem.isEmpty()) {
       throw new UserMistake(
           "--initial-users is '" + String.join(",", users) + "': " + problem + ".",
@@ -48,22 +53,22 @@ final class InitialUsersOption {
     }
   }
 
-  /** Another founder may have been first, and a client may have added other users. */
-  UserTable appliedTo(UserTable last) {
-    boolean isDue =
-        last.isDefaultAdmin()
-            && users.stream().allMatch(user -> last.userNamed(nameOf(user)) == null);
-    return isDue ? addedTo(last) : last;
+  boolean areGiven() {
+    return !users.isEmpty();
   }
 
-  private static String nameOf(String user) {
-    return user.replaceFirst(":.*", "");
+  /** Whether the node expects users, but has never seen a table that restricts anybody. */
+  boolean mayBeDue(Path directory) {
+    return areGiven()
+        && SuperblockPaths.peek(directory)
+            .filter(it -> it.has(Superblock.HAS_USERS) && !it.has(Superblock.ACCESS_RESTRICTED))
+            .isPresent();
   }
 
-  private UserTable addedTo(UserTable last) {
-    UserTable table = last.withDefaultOff();
+  private UserTable table() {
+    UserTable table = UserTable.OPEN.withDefaultOff();
     for (String user : users) {
-      String name = nameOf(user);
+      String name = user.replaceFirst(":.*", "");
       table =
           table.with(
               table
@@ -74,17 +79,15 @@ final class InitialUsersOption {
     return table;
   }
 
-  /** Each founder tries until the cluster has these users. */
+  /** Each founder tries until the cluster has users. */
   void applyInBackground(NodeSettings founder) {
-    if (!users.isEmpty()) {
-      Thread.ofPlatform().daemon().name("initial-users").start(() -> apply(founder));
-    }
+    Thread.ofPlatform().daemon().name("initial-users").start(() -> apply(founder));
   }
 
   private void apply(NodeSettings founder) {
     while (true) {
       try {
-        var _ = new UserClient(List.of(founder.localAddress())).change(this::appliedTo);
+        new UserClient(List.of(founder.localAddress())).storeFirst(table());
         return;
       } catch (UserMistake notYet) {
         LOG.warn("--initial-users is not applied yet, and is retried: {}", notYet.getMessage());

@@ -318,7 +318,12 @@ public final class NodeCommand extends ApexCommand {
       String snapshot = asEtcd == null ? "" : asEtcd.snapshot;
       var first =
           new NodeLauncher.FirstStart(
-              bootstrap.groups(), mapOptions.zone(), false, admission, snapshot);
+              bootstrap.groups(),
+              mapOptions.zone(),
+              false,
+              admission,
+              snapshot,
+              initialUsers.areGiven());
       NodeSettings founder = entry.settings(node, founders(config));
       startLogs();
       if (asEtcd != null) {
@@ -333,6 +338,7 @@ public final class NodeCommand extends ApexCommand {
     NodeSettings settings = audit.applyTo(launcher.settings(), options.logFileBytes());
 
     HttpStart http = new HttpStart(options.http(), settings);
+    boolean awaitsUsers = initialUsers.mayBeDue(directory());
     writePid();
     Optional<MutantInFront> mutant = MutantInFront.find();
     Optional<EndpointLauncher> endpoint =
@@ -366,7 +372,7 @@ public final class NodeCommand extends ApexCommand {
 
     BackgroundTraining.startIfNeeded(AotCache.ofThisNode(), settings.memoryBytes(), directory());
     mapOptions.applyInBackground(settings);
-    if (isFirstStart && !entry.hasJoined) {
+    if (awaitsUsers) {
       initialUsers.applyInBackground(settings);
     }
     SystemdNotifier.notifyWhenReady(
@@ -458,7 +464,6 @@ public final class NodeCommand extends ApexCommand {
     private final NodeConfig config;
     private final ClusterKeys keys;
     private final ServerTls tls;
-    private boolean hasJoined;
 
     /** Computed before a joined directory changes the id. */
     private final List<String> bootstrapPeers;
@@ -472,7 +477,6 @@ public final class NodeCommand extends ApexCommand {
 
     @Override
     public MemberConfig members(@Nullable Member joined) {
-      hasJoined = joined != null;
       MemberConfig members =
           joined == null ? MemberConfig.ofIds(node, founders(config)) : adopt(joined, config);
       return asEtcd == null ? members : members.withAddresses(asEtcd.address, asEtcd.seeds);

@@ -96,8 +96,7 @@ abstract class AuthSubcommand extends ClusterCommand {
    * the servers' own calls would lose their permissions.
    */
   private static UserTable checked(UserClient cluster, UserTable last, UserTable next) {
-    WideningCheck.ofCertificates(last, next);
-    WideningCheck.ofEtcdAuth(last, next);
+    WideningCheck.ofChange(last, next, /* ownsPorts= */ false);
     if (last.permissionsOf(Principal.MEMBER).isUnlimited()
         && !next.permissionsOf(Principal.MEMBER).isUnlimited()) {
       for (String server : cluster.servers()) {

@@ -179,6 +179,22 @@ public final class UserClient {
   }
 
   /**
+   * Stores a table, unless the cluster has one.
+   *
+   * @throws UserMistake if the cluster rejects it, or on timeout
+   */
+  public void storeFirst(UserTable first) {
+    var retries = cluster.retries(CHANGE_TIMEOUT, timedOut("change"), TIMEOUT_REMEDY);
+    while (newest().version() == 0) {
+      String error = send(UserCodec.encodeChange(0, first));
+      if (error.isEmpty()) {
+        return;
+      }
+      retries.accept(error);
+    }
+  }
+
+  /**
    * A node that has lost its users, or the restriction of the default user, admits only the cluster
    * key. This stores the table that it reports instead, so that all other nodes follow.
    */

@@ -8,6 +8,7 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Table;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
@@ -243,6 +244,11 @@ public final class UserCommand extends ApexCommand {
             "Add the new secret first.");
       }
       newSecret = keepsNewest ? null : secrets.create();
+      if (newSecret != null && !newSecret.token().isEmpty() && EtcdNames.isStored(name)) {
+        throw new UserMistake(
+            "'" + name + "' is a user of etcd, whose tokens expire.",
+            "For a permanent token, run 'apex user add NAME --role ROLE'.");
+      }
     }
 
     @Override

@@ -115,7 +115,7 @@ class EndpointAuthTest {
       Metadata header = new Metadata();
       header.put(
           Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
-          post(own, 200, "auth/authenticate", root).replaceFirst(".*\"token\":\"(\\w+).*", "$1"));
+          post(own, 200, "auth/authenticate", root).replaceFirst(".*\"token\":\"([^\"]+).*", "$1"));
       Channel loggedIn =
           ClientInterceptors.intercept(
               other.channel, MetadataUtils.newAttachHeadersInterceptor(header));

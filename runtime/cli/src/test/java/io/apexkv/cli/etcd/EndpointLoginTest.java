@@ -128,7 +128,7 @@ class EndpointLoginTest {
                         table.userNamed(EtcdNames.stored(own.link.keyspace(), "old")))
                     .withSecrets(List.of(hash, Secrets.ofToken(token)))));
     eventually(() -> oldPasswords().equals(List.of("old")));
-    try (RawEtcd before = new RawEtcd(own.endpoint.url())) {
+    try (RawEtcd before = new RawEtcd(likeEtcd.url())) {
       before.token = token;
       eventually(() -> statusOf(() -> before.count("a")).equals("OK"));
       try (RawWatches watch = before.watch(watching("old"));

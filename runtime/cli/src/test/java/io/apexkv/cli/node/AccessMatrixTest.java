@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
@@ -12,7 +13,12 @@ import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.process.NodeStarter;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.tls.CertFolder;
+import io.apexkv.cli.users.UserClient;
+import io.apexkv.console.shell.Subprocess;
 import io.apexkv.embedded.ApexNode;
+import io.apexkv.kernel.users.EtcdNames;
+import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.server.node.SuperblockPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +45,9 @@ import org.junit.jupiter.api.io.TempDir;
  *   <li>{@code token:NAME}, with the token of that user;
  *   <li>{@code root}, with the password of etcd's root; {@code cert:NAME+root} has both.
  * </ul>
+ *
+ * <p>With an etcd endpoint, the column {@code binary} reads its keyspace. The columns {@code redis}
+ * and {@code http} read the default keyspace.
  */
 @Tag("full")
 @Tag("long")
@@ -47,6 +56,9 @@ class AccessMatrixTest {
   private static final String ROOT = "{'name':'root','password':'pw'}";
   private static final String BYPASS = "bypass etcd's authentication";
   private static final String GAINS = "would get the permissions of the user 'default'";
+
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final String OUTSIDE = "192.0.2.1";
 
   @TempDir Path directory;
 
@@ -58,6 +70,7 @@ class AccessMatrixTest {
 
   private String nodeScheme = "http://";
   private String etcdScheme = "http://";
+  private String dialledHost = LOOPBACK;
 
   /** The options with which commands are an admin. */
   private String admin = "";
@@ -67,7 +80,7 @@ class AccessMatrixTest {
 
   @BeforeEach
   void createCertificates() {
-    run("certs @/tls --hosts=127.0.0.1 --client=client --client=watcher --client=other"
+    run("certs @/tls --hosts=127.0.0.1,192.0.2.1 --client=client --client=watcher --client=other"
             + " --client=unknown")
         .ended(0);
   }
@@ -108,7 +121,7 @@ class AccessMatrixTest {
     expect(
         """
                        binary redis http etcd
-        anonymous      no     no    no   no
+        anonymous      no     yes   yes  no
         token:watcher  no     no    no   no
         token:anna     yes    yes   yes  yes
         root           yes    yes   yes  yes
@@ -130,9 +143,36 @@ class AccessMatrixTest {
     expect(
         """
                    binary redis http etcd
-        anonymous  no     no    no   no
+        anonymous  no     yes   yes  no
         root       yes    yes   yes  yes
         """);
+  }
+
+  @Test
+  void authenticationThatAnEarlierReleaseHasEnabled() throws Exception {
+    String withEndpoint = "--etcd-port=" + port(etcd);
+    startNode(withEndpoint);
+    fill("anonymous");
+    addRoot("anonymous");
+    RoleRow enabled = new RoleRow(EtcdNames.authEnabled(keyspace), List.of());
+    var _ = new UserClient(List.of(node)).change(table -> table.with(enabled));
+    String remedy = "role grant etcd" + keyspace + "-peer-port-closed write ''";
+    refusesToStart("etcd --port=0 --servers=" + node, remedy);
+    stopAll();
+    refusesToStart(nodeLine(withEndpoint), remedy);
+
+    startNode("");
+    apex(remedy).said("the change is made");
+    stopAll();
+    startNode(withEndpoint);
+    expect(
+        """
+                   binary redis http etcd
+        anonymous  no     yes   yes  no
+        root       yes    yes   yes  yes
+        """);
+    String login = caller("anonymous").etcd(url("etcd"), "auth/authenticate", ROOT);
+    assertTrue(login.contains("\"token\":\"ttl."), "the token expires");
   }
 
   @Test
@@ -183,6 +223,9 @@ class AccessMatrixTest {
   @Test
   void nodeAsInTheFilesOfDeploy() throws Exception {
     String options = secure() + " --initial-users=client:admin,watcher:monitor";
+    // The first start ends after it has formatted the directory, and before it stores the users.
+    refusesToStart(nodeLine(options + " --pid-file=@/tls/ca.pem/pid"), "--pid-file");
+    assertTrue(SuperblockPaths.peek(directory.resolve("data")).isPresent());
     startNode(options + " --etcd-port=" + port(etcd));
     Deployment.await(() -> apex("user list").says("certificate watcher"));
     awaitEndpoint("cert:other", "no");
@@ -198,6 +241,75 @@ class AccessMatrixTest {
     expect(table);
     apex("user remove watcher").ended(0);
     expect(table);
+
+    stopAll();
+    startNode(options + " --etcd-port=" + port(etcd));
+    assertFalse(apex("user list").ended(0).says("watcher"));
+  }
+
+  /** Runs {@link #main} in a network namespace whose loopback device has a second address. */
+  @Test
+  void callersFromBeyondLoopback() throws Exception {
+    assumeTrue(Subprocess.run(List.of("unshare", "-n", "true")).succeeded(), "no root");
+    String script = "ip link set lo up && ip address add " + OUTSIDE + " dev lo && exec \"$@\"";
+    List<String> line = new ArrayList<>(List.of("unshare", "-n", "sh", "-c", script, "sh"));
+    line.add(Subprocess.JAVA);
+    line.add("-Dapex.nodeOptions=" + System.getProperty("apex.nodeOptions", ""));
+    line.addAll(List.of("-cp", System.getProperty("java.class.path"), getClass().getName()));
+    line.add(directory.toString());
+    Subprocess run = Subprocess.run(line);
+    assertTrue(run.succeeded(), run.output());
+  }
+
+  static void main(String[] arguments) throws Exception {
+    AccessMatrixTest test = new AccessMatrixTest();
+    test.directory = Path.of(arguments[0]);
+    try {
+      test.callFromOutside();
+    } finally {
+      test.stopAll();
+    }
+  }
+
+  private void callFromOutside() throws Exception {
+    startAsEtcd(
+        "--listen-client-urls=http://0.0.0.0:%s --listen-peer-urls=http://0.0.0.0:%s"
+            .formatted(port(etcd), port(node)));
+    call("anonymous", "kv/put", "{'key':'aw==','value':'" + Caller.ENCODED + "'}");
+    keyspace = keyspaceId();
+    dialledHost = OUTSIDE;
+    expect( // the client URLs keep etcd's rule
+        """
+                   binary redis etcd
+        anonymous  no     no    yes
+        """);
+
+    stopAll();
+    Files.move(directory.resolve("data"), directory.resolve("member"));
+    dialledHost = LOOPBACK;
+    String options =
+        secure().replaceAll("--secure | --tls-client-ca=\\S+", "")
+            + " --peer-tls=require --bind=0.0.0.0 --etcd-port="
+            + port(etcd);
+    startNode(options);
+    fill("anonymous");
+    addUser("anna --role=admin");
+    dialledHost = OUTSIDE;
+    awaitEndpoint("token:anna", "yes");
+    expect(
+        """
+                    binary redis http etcd
+        anonymous   no     no    no   no
+        token:anna  yes    yes   yes  yes
+        """);
+
+    stopAll();
+    startNode(options + " --allow-plain-text");
+    expect(
+        """
+                   binary redis http etcd
+        anonymous  yes    yes   yes  yes
+        """);
   }
 
   @Test
@@ -217,7 +329,7 @@ class AccessMatrixTest {
     expect(
         """
                    binary redis http etcd
-        anonymous  no     no    no   no
+        anonymous  no     yes   yes  no
         root       yes    yes   yes  yes
         """);
   }
@@ -265,7 +377,7 @@ class AccessMatrixTest {
       expect(
           """
                      binary redis etcd
-          anonymous  no     no    no
+          anonymous  no     yes   no
           root       yes    yes   yes
           """);
     } finally {
@@ -371,10 +483,13 @@ class AccessMatrixTest {
   }
 
   private void startNode(String options) throws Exception {
-    start(
-        "node --bootstrap --id=1 --data-dir=@/data --port=%s --http=%s %s"
-            .formatted(port(node), port(http), options));
+    start(nodeLine(options));
     Deployment.await(() -> apex("status").exitCode() == 0);
+  }
+
+  private String nodeLine(String options) {
+    return "node --bootstrap --id=1 --data-dir=@/data --port=%s --http=%s %s"
+        .formatted(port(node), port(http), options);
   }
 
   private void startAsEtcd(String flags) throws Exception {
@@ -461,11 +576,13 @@ class AccessMatrixTest {
   }
 
   private String url(String protocol) {
-    return switch (protocol) {
-      case "etcd" -> etcdScheme + etcd;
-      case "http" -> nodeScheme + http;
-      default -> nodeScheme + node;
-    };
+    String url =
+        switch (protocol) {
+          case "etcd" -> etcdScheme + etcd;
+          case "http" -> nodeScheme + http;
+          default -> nodeScheme + node;
+        };
+    return url.replace(LOOPBACK, dialledHost);
   }
 
   private Caller caller(String kind) {
@@ -497,7 +614,7 @@ class AccessMatrixTest {
   /** "@" is the test's directory. */
   private List<String> words(String line) {
     return Stream.of(line.strip().split(" +", -1))
-        .map(word -> word.replace("@", directory.toString()))
+        .map(word -> word.replace("@", directory.toString()).replace("''", ""))
         .toList();
   }
 

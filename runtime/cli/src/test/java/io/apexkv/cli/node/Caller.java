@@ -40,7 +40,7 @@ record Caller(NodeDialer tls, String user, String secret) {
   private static final Pattern REFUSAL =
       Pattern.compile(
           "REFUSED|NOAUTH|NOPERM|WRONGPASS|permission denied|user name is empty|no handshake"
-              + "|invalid auth token|requires a client certificate");
+              + "|invalid auth token|requires a client certificate|anonymous clients beyond");
 
   /**
    * Reads the key "k".

@@ -12,15 +12,12 @@ import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
-import io.apexkv.kernel.users.UserRow;
 import io.apexkv.server.access.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,12 +48,13 @@ class EtcdPeerPortTest {
         // All that 'auth enable' of release 0.2.0 has stored.
         RoleRow enabled = new RoleRow(EtcdNames.authEnabled(link.keyspace()), List.of());
         UserClient users = new UserClient(List.of(first.address));
-        UserRow owner =
-            Objects.requireNonNull(
-                users.newest().table().userNamed(EtcdNames.root(link.keyspace())));
-        List<Secret> secrets = new ArrayList<>(owner.secrets());
-        secrets.add(Secrets.ofToken(token)); // a command reads a password only from its variable
-        users.change(table -> table.with(enabled).with(owner.withSecrets(secrets)));
+        // A command reads a password only from its variable.
+        List<Secret> secrets = List.of(Secrets.ofToken(token));
+        users.change(
+            table ->
+                table
+                    .with(enabled)
+                    .with(table.newUser("anna").withRoles(List.of("admin")).withSecrets(secrets)));
       }
       Deployment.stop(cluster.members);
       cluster.start(first);

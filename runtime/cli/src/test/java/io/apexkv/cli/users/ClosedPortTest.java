@@ -16,12 +16,14 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.Grant;
 import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.users.Permissions;
 import io.apexkv.kernel.users.RoleRow;
+import io.apexkv.kernel.users.UserRow;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.access.Audit;
@@ -41,6 +43,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -93,6 +97,33 @@ class ClosedPortTest {
   }
 
   @Test
+  void anonymousClientsKeepOnlySparedKeyspacesWithoutAuthentication() {
+    ClosedPort port = new ClosedPort(7);
+    UserTable closed = port.sparing(withAuth(UserTable.OPEN, 7), List.of(7, 8));
+    assertEquals(closed, ClosedPort.follow(closed, 7));
+    assertTrue(closed.admitsAnonymous(8));
+    assertFalse(closed.admitsAnonymous(7));
+    assertFalse(closed.admitsAnonymous(9));
+    assertFalse(withAuth(closed, 8).admitsAnonymous(8));
+    assertFalse(closed.withDefaultOff().admitsAnonymous(8));
+
+    List<Grant> all = Stream.of(Permission.values()).map(Grant::of).toList();
+    assertOnlyMonitors(closed.with(new RoleRow(port.role(), all)).permissionsOf(Principal.UNKNOWN));
+  }
+
+  private static void assertOnlyMonitors(@Nullable Permissions granted) {
+    assertTrue(Objects.requireNonNull(granted).has(Permission.MONITOR));
+    assertFalse(granted.has(Permission.READ));
+  }
+
+  @Test
+  void aTokenThatAnEndpointHasDerivedIsRefused() {
+    UserTable closed = ClosedPort.follow(withAuth(UserTable.OPEN, 7), 7);
+    assertEquals(
+        LoginFailure.ETCD_TOKEN, caller(closed, "127.0.0.1").logIn("", ROOT_TOKEN).finish());
+  }
+
+  @Test
   void onlyEtcdsUsersOfAClosedPortLogInWithoutTls() {
     UserTable open = withAuth(UserTable.OPEN, 7);
     open = open.with(open.newUser("anna").withSecrets(List.of(Secrets.ofPassword("own", 1))));
@@ -118,7 +149,7 @@ class ClosedPortTest {
 
     UserTable closed = ClosedPort.follow(withAuth(UserTable.OPEN, 7), 7);
     node.update(closed, true, KeyspaceTable.NONE);
-    assertEquals(closed.permissionsOf(Principal.UNKNOWN), anonymous.permissions());
+    assertOnlyMonitors(anonymous.permissions());
   }
 
   @Test
@@ -135,9 +166,9 @@ class ClosedPortTest {
     member.becomeMember();
     assertEquals(Permissions.ALL, member.permissions());
 
-    UserTable closed = ClosedPort.follow(withAuth(UserTable.OPEN, 7), 7);
+    UserTable closed = new ClosedPort(7).sparing(withAuth(UserTable.OPEN, 7), List.of(0));
     node.update(closed, true, KeyspaceTable.NONE);
-    assertEquals(closed.permissionsOf(Principal.UNKNOWN), anonymous.permissions());
+    assertOnlyMonitors(anonymous.permissions());
   }
 
   @Test
@@ -239,7 +270,10 @@ class ClosedPortTest {
       own.history("etcd").put("secret", "MARKED");
       early.users();
       stranger.users();
-      new UserClient(List.of(address)).change(table -> ClosedPort.follow(withAuth(table, 1), 1));
+      String token = Secrets.newToken();
+      UserTable closed = ClosedPort.follow(withAuth(UserTable.OPEN, 1), 1);
+      UserRow anna = closed.newUser("anna").withSecrets(List.of(Secrets.ofToken(token)));
+      new UserClient(List.of(address)).change(_ -> closed.with(anna));
 
       assertThrows(IOException.class, stranger::users);
       early.users();
@@ -252,7 +286,7 @@ class ClosedPortTest {
       for (RightsTableTest.Row row : RightsTableTest.rows()) {
         if (!row.protocol().equals("http")) {
           String command = row.command().replaceAll("\\bK\\b", "out:a");
-          command = command.replace("TOKEN", ROOT_TOKEN);
+          command = command.replace("TOKEN", token);
           String answer = new Ask(settings.port(), 0, "").by(row.protocol(), command);
           boolean isRefused = RightsTableTest.REFUSAL.matcher(answer).find();
           if (answer.contains("MARKED") || isRefused == row.need().isMetBy("monitor", false)) {

@@ -273,8 +273,12 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     }
   }
 
+  List<HistoryName> histories() throws IOException {
+    return resultOf(then -> HistoryCalls.list(this::submit, then));
+  }
+
   private int findOrCreate() throws IOException {
-    List<HistoryName> all = resultOf(then -> HistoryCalls.list(this::submit, then));
+    List<HistoryName> all = histories();
     for (HistoryName each : all) {
       if (each.name().equals(name)) {
         if (each.isLoading()) {

@@ -3,11 +3,11 @@ package io.apexkv.etcd.link;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
-import io.apexkv.admin.NodeInfo;
 import io.apexkv.admin.WideningCheck;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
@@ -46,8 +46,7 @@ record UserTableWriter(ClusterLink link, boolean ownsCluster) {
           return true;
         }
         if (written == Long.MAX_VALUE) {
-          UserTable next = change.apply(last.users());
-          requireSafe(last.users(), next);
+          UserTable next = checked(last.users(), change.apply(last.users()));
           if (!next.equals(last.users())) { // else a stale table would look like success
             sent.add(next);
           }
@@ -58,15 +57,13 @@ record UserTableWriter(ClusterLink link, boolean ownsCluster) {
     return false;
   }
 
-  private void requireSafe(UserTable last, UserTable next) {
+  private UserTable checked(UserTable last, UserTable next) {
     try {
-      WideningCheck.ofCertificates(last, next);
-      if (!ownsCluster) {
-        WideningCheck.ofEtcdAuth(last, next);
-        if (ClosedPort.of(last) == null && ClosedPort.of(next) != null) {
-          requireClosable();
-        }
-      }
+      WideningCheck.ofChange(last, next, ownsCluster);
+      ClosedPort port = ClosedPort.of(next);
+      return ownsCluster || port == null || ClosedPort.of(last) != null ? next : close(next, port);
+    } catch (IOException unavailable) {
+      throw Status.UNAVAILABLE.withDescription("apexkv: no node answers").asRuntimeException();
     } catch (UserMistake unsafe) {
       throw Status.FAILED_PRECONDITION
           .withDescription("apexkv: " + unsafe.paragraph())
@@ -78,13 +75,9 @@ record UserTableWriter(ClusterLink link, boolean ownsCluster) {
    * With peer TLS, closed ports would lock out the certificates without a user, and make root an
    * admin. There an admin can restrict the default user instead.
    */
-  private void requireClosable() {
+  private UserTable close(UserTable next, ClosedPort port) throws IOException {
     AdminClient node = AdminClient.of(link.lastResponder(), link.timeouts().request());
-    NodeInfo info =
-        node.tryInfo()
-            .orElseThrow(
-                Status.UNAVAILABLE.withDescription("apexkv: no node answers")::asRuntimeException);
-    if (!info.is("peer_tls", "no")) {
+    if (!node.info().is("peer_tls", "no")) {
       throw WideningCheck.restrictDefault();
     }
     if (node.dialer().login().length == 0) {
@@ -92,6 +85,8 @@ record UserTableWriter(ClusterLink link, boolean ownsCluster) {
           "Closing them would lock out this endpoint. Start each endpoint with an admin's"
               + " --token-file, or use 'apex node --etcd-port'.");
     }
+    ClusterMap map = node.call(NodeConnection::map).map();
+    return port.sparing(next, OtherKeyspaces.of(port.keyspace(), map, link.histories()));
   }
 
   private static boolean send(ClusterClient nodes, LeaderStatus last, UserTable next) {

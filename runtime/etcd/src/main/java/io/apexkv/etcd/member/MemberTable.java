@@ -1,6 +1,7 @@
 package io.apexkv.etcd.member;
 
 import com.google.common.collect.Iterables;
+import io.apexkv.etcd.link.OtherKeyspaces;
 import io.apexkv.etcd.member.ClusterMember.State;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.map.ClusterMap;
@@ -33,7 +34,7 @@ import java.util.Set;
 public record MemberTable(ClusterMap map, Set<Integer> live, List<ClusterMember> rows) {
 
   /** Stores the rows. A member creates it just before the cluster serves its first call. */
-  public static final String KEYSPACE = "etcd-members";
+  public static final String KEYSPACE = OtherKeyspaces.MEMBERS;
 
   /**
    * @param scheme of the peer URLs of servers that have no row, such as "https://"

@@ -16,11 +16,14 @@ import java.time.Duration;
 public record AuthSettings(
     boolean isStrict, int bcryptCost, Duration tokenTtl, boolean logsInByCommonName) {
 
+  /** etcd's default. */
+  public static final Duration TOKEN_TTL = Duration.ofMinutes(5);
+
   /** For a separate endpoint. */
   public static final AuthSettings STRICT =
-      new AuthSettings(true, Secrets.BCRYPT_COST, Duration.ZERO, true);
+      new AuthSettings(true, Secrets.BCRYPT_COST, TOKEN_TTL, true);
 
   /** For an endpoint inside a node. */
   public static final AuthSettings LIKE_ETCD =
-      new AuthSettings(false, Secrets.BCRYPT_COST, Duration.ZERO, true);
+      new AuthSettings(false, Secrets.BCRYPT_COST, TOKEN_TTL, true);
 }

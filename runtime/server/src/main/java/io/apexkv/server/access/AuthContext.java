@@ -92,7 +92,7 @@ public final class AuthContext {
         connection.needsLogin()
             || (isUninvited && logins.remoteAnonymous() == AuthState.RemoteAnonymous.NONE);
     int user = isServer ? Principal.SERVER : needsLogin ? NOBODY : Principal.DEFAULT_USER;
-    boolean isGuest = user == Principal.DEFAULT_USER && logins.admitsOnlyMembers();
+    boolean isGuest = user == Principal.DEFAULT_USER && (isUninvited || logins.admitsOnlyMembers());
     transportLogin = new Login(user, isGuest ? Principal.GUEST.secret() : 0, connection.caller());
     login = transportLogin;
   }
@@ -262,6 +262,9 @@ public final class AuthContext {
     if (secret.startsWith(Secrets.TOKEN_PREFIX)) {
       Secret token = Secrets.ofToken(secret);
       UserRow user = known.usersBySecret().get(token);
+      if (user != null && EtcdNames.isStored(user.name())) {
+        return new Attempt(LoginFailure.ETCD_TOKEN); // an endpoint has derived it from a password
+      }
       boolean isValid = user != null && (!isNamed || user.name().equals(name));
       return new Attempt(
           CompletableFuture.completedFuture(isValid ? Optional.of(token) : Optional.empty()));

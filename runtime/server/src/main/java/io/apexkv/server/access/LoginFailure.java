@@ -11,6 +11,7 @@ public enum LoginFailure {
   NO_CERTIFICATE(
       "this member demands client certificates, so its peer port takes no password; use etcdctl,"
           + " or give the members peer TLS and use a peer certificate"),
+  ETCD_TOKEN("etcd's users log in with their password; a token needs a user of 'apex user add'"),
   TOO_EARLY(ErrorWord.sentence(ErrorCause.USERS_LOADING.message())),
   CROWDED("too many passwords wait to be checked; try again, or use a token");
 

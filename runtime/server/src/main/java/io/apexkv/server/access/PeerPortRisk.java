@@ -2,7 +2,7 @@ package io.apexkv.server.access;
 
 import java.util.Locale;
 
-/** What etcd's authentication leaves unprotected at the port of a node with an etcd endpoint. */
+/** What etcd's authentication leaves unprotected at the peer port of an {@code as-etcd} member. */
 public enum PeerPortRisk {
   /** The port is protected, or authentication is disabled. */
   NONE(""),
