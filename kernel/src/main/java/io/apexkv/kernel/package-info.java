@@ -26,7 +26,7 @@
  *   raft, transfer, quorum       consensus, snapshots between servers, quorum keyspaces
  *   mvcc                         history keyspaces
  *   state                        what an entry does
- *   backup                       change streams and consistent cuts
+ *   backup                       change streams, consistent cuts, and the backup client
  *   clients                      connections and answers
  *   replica                      one group: admit, append, apply, read
  *   route                        find the leader, or wait for one

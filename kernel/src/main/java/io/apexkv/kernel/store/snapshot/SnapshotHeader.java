@@ -62,8 +62,13 @@ public record SnapshotHeader(
 
   /** A snapshot without sessions and items, which takes the place of a state and its log. */
   public static SnapshotHeader empty(long group, long index, long term) {
+    return empty(group, index, term, 0);
+  }
+
+  /** The same with a log time. */
+  public static SnapshotHeader empty(long group, long index, long term, long logTimeMillis) {
     return new SnapshotHeader(
-        group, index, term, 0, 0, 0, 0, 0, 0, 0, true, Configuration.FIRST, 0);
+        group, index, term, logTimeMillis, 0, 0, 0, 0, 0, 0, true, Configuration.FIRST, 0);
   }
 
   /** Bytes of sessions and items together. */

@@ -13,6 +13,7 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.backup.WritePause;
+import io.apexkv.kernel.backup.client.Backup;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.replica.RestoredPolicy;
@@ -59,7 +60,7 @@ public final class BackupCommand extends ClusterCommand {
   private static final int MOST_SECONDS = 86_400;
   private static final int INCOMPLETE = 2;
 
-  private record Saved(BackupRun.Consistency groups, KeyspaceBackup keyspaces, ClusterMap map) {}
+  private record Saved(Backup.Saved groups, KeyspaceBackup keyspaces, ClusterMap map) {}
 
   @Parameters(
       index = "0",
@@ -200,7 +201,7 @@ public final class BackupCommand extends ClusterCommand {
       boolean needsCut =
           known.policy().crossPartitionTransactions()
               || spec.commandLine().getParseResult().hasMatchedOption("--max-pause");
-      BackupRun.Consistency groups =
+      Backup.Saved groups =
           new BackupRun(sources, writer, progress)
               .run(
                   began,

@@ -6,19 +6,17 @@ import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.Deadline;
-import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.backup.client.Backup;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The nodes of one cluster. One of them is asked until it fails, and then the next one. */
+/** Reads a cluster's description and map for a backup, from one node after another. */
 final class BackupSources implements AutoCloseable {
 
   /** The present node can't help now. An {@link IOException} is about the local disk instead. */
@@ -33,8 +31,8 @@ final class BackupSources implements AutoCloseable {
     T run() throws SourceFailed, IOException;
   }
 
-  private final ClusterClient cluster;
-  private final Duration timeout;
+  final ClusterClient cluster;
+  final Duration timeout;
 
   BackupSources(List<String> addresses, Duration timeout) {
     cluster = ClusterClient.ofIncarnation(addresses);
@@ -48,16 +46,8 @@ final class BackupSources implements AutoCloseable {
    * @throws UserMistake if it failed at every node, and for as long as the timeout
    */
   <T> T retry(String what, BackupStep<T> step) throws IOException {
-    return retry(
-        what,
-        "A backup needs a majority of the nodes, and an intact copy of every key. Check with"
-            + " 'apex status', then try again.",
-        step);
-  }
-
-  /** Runs a step until it succeeds. After the timeout, the error advises {@code remedy}. */
-  <T> T retry(String what, String remedy, BackupStep<T> step) throws IOException {
-    var retries = cluster.retries(timeout, "can't " + what + ", so no backup was written.", remedy);
+    String problem = "can't " + what + ", so no backup was written.";
+    var retries = cluster.retries(timeout, problem, Backup.REMEDY);
     while (true) {
       try {
         return step.run();
@@ -65,40 +55,6 @@ final class BackupSources implements AutoCloseable {
         retries.accept(failed.getMessage());
       }
     }
-  }
-
-  /** The address of the present node. */
-  String address() {
-    return cluster.address();
-  }
-
-  /** Fails over, if the present node has this address. */
-  void leave(String address) {
-    if (address.equals(address())) {
-      cluster.failOver();
-    }
-  }
-
-  /** Opens another connection, which the caller must {@link #discard}. */
-  NodeConnection connect(String address) throws SourceFailed {
-    try {
-      return cluster.connect(address);
-    } catch (IOException failed) {
-      throw new SourceFailed("can't connect to " + address + ": " + failed.getMessage());
-    }
-  }
-
-  static void discard(NodeConnection connection) {
-    try {
-      connection.close();
-    } catch (IOException broken) {
-      // It is not used again.
-    }
-  }
-
-  /** The deadline of a step that starts now. */
-  Deadline deadline() {
-    return Deadline.after(timeout);
   }
 
   /** Describes the cluster. From then on, all its members are sources. */
@@ -114,7 +70,10 @@ final class BackupSources implements AutoCloseable {
    */
   ClusterMap map() throws SourceFailed {
     describe();
-    ask(ClientCommand.READ_INDEX, ClientAnswer.INDEX, 1);
+    AnswerFrame index = call(node -> node.ask(ClientCommand.READ_INDEX, 1));
+    if (index.code() != ClientAnswer.INDEX) {
+      throw new SourceFailed(index.message());
+    }
     MapReport newest = call(NodeConnection::map);
     for (Optional<MapReport> other : AdminClient.fanOut(cluster.addresses(), this::mapAt)) {
       if (other.isPresent() && other.get().version() > newest.version()) {
@@ -134,19 +93,6 @@ final class BackupSources implements AutoCloseable {
     } catch (IOException unreachable) {
       return Optional.empty();
     }
-  }
-
-  /** Asks the present node; returns the payload of the expected answer, or null for NOT_FOUND. */
-  @Nullable
-  ByteBuffer ask(int command, int expected, long... fields) throws SourceFailed {
-    AnswerFrame answer = call(node -> node.ask(command, fields));
-    if (answer.code() == ClientAnswer.ERROR) {
-      throw new SourceFailed(answer.message());
-    }
-    if (answer.code() != expected && answer.code() != ClientAnswer.NOT_FOUND) {
-      throw new SourceFailed("it gave answer " + answer.code() + ", expected " + expected);
-    }
-    return answer.code() == expected ? answer.payload() : null;
   }
 
   private <T> T call(AdminClient.Request<T> request) throws SourceFailed {

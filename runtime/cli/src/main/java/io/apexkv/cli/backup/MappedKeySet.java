@@ -1,10 +1,10 @@
 package io.apexkv.cli.backup;
 
+import io.apexkv.kernel.backup.client.BackupStorage;
 import io.apexkv.kernel.store.KeyHash;
 import io.apexkv.kernel.store.SipHash;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.server.disk.FileWrites;
-import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -16,7 +16,7 @@ import java.security.SecureRandom;
  * A key set in a memory-mapped temporary file, because a memtable may be larger than the heap. It
  * stores two keyed 64-bit hashes per key: with 2^40 keys, the collision probability is 2^-48.
  */
-public final class MappedKeySet implements Closeable {
+public final class MappedKeySet implements BackupStorage.SeenKeys {
   private final KeyHash first;
   private final KeyHash second;
   private final Arena arena = Arena.ofConfined();
@@ -32,10 +32,12 @@ public final class MappedKeySet implements Closeable {
     table = FileWrites.mapTemporary(directory, slots * 2 * Long.BYTES, arena);
   }
 
+  @Override
   public void add(ValueRef item) {
     find(item, true);
   }
 
+  @Override
   public boolean has(ValueRef item) {
     return find(item, false);
   }

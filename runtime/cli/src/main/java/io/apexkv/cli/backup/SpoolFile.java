@@ -1,9 +1,12 @@
 package io.apexkv.cli.backup;
 
+import static io.apexkv.cli.backup.FileBackupStorage.unchecked;
+
+import io.apexkv.kernel.backup.client.BackupStorage;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.server.disk.FileWrites;
-import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -13,26 +16,34 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** An unlinked temporary file that is appended to, and then read through a memory mapping. */
-final class SpoolFile implements Closeable {
+final class SpoolFile implements BackupStorage.Spool {
   private static final int BUFFER_BYTES = 32 << 10;
 
   private final Path directory;
   private final FileChannel file;
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
   private final Crc crc = new Crc().begin();
+  private final Arena arena = Arena.ofConfined();
+  private MemorySegment mapped = MemorySegment.NULL;
+  private long length;
 
-  SpoolFile(Path directory) throws IOException {
+  SpoolFile(Path directory) {
     this.directory = directory;
-    file =
-        FileChannel.open(
-            Files.createTempFile(directory, "apex-backup-", ".spool"),
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE);
+    try {
+      file =
+          FileChannel.open(
+              Files.createTempFile(directory, "apex-backup-", ".spool"),
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
-  /** Appends the remaining bytes of a buffer. */
-  void add(ByteBuffer bytes) throws IOException {
+  @Override
+  public void add(ByteBuffer bytes) {
+    length += bytes.remaining();
     if (bytes.remaining() > buffer.remaining()) {
       flush();
     }
@@ -43,39 +54,46 @@ final class SpoolFile implements Closeable {
     }
   }
 
-  private void flush() throws IOException {
+  private void flush() {
     write(buffer.flip());
     buffer.clear();
   }
 
-  private void write(ByteBuffer bytes) throws IOException {
+  private void write(ByteBuffer bytes) {
     crc.add(bytes, bytes.position(), bytes.remaining());
-    FileWrites.write(file, bytes);
+    unchecked(() -> FileWrites.write(file, bytes));
   }
 
-  void clear() throws IOException {
-    buffer.clear();
-    crc.begin();
-    file.truncate(0);
+  @Override
+  public long length() {
+    return length;
+  }
+
+  @Override
+  public ByteBuffer read(long offset, int bytes) {
+    if (mapped.byteSize() == 0) {
+      unchecked(this::map);
+    }
+    return mapped.asSlice(offset, bytes).asByteBuffer();
   }
 
   /** Maps and verifies the contents. The backup's own checksums would cover up any corruption. */
-  MemorySegment map(Arena arena) throws IOException {
+  private void map() throws IOException {
     flush();
-    MemorySegment all = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), arena);
+    mapped = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), arena);
     Crc found = new Crc().begin();
-    for (long at = 0; at < all.byteSize(); at += BUFFER_BYTES) {
-      int bytes = (int) Math.min(BUFFER_BYTES, all.byteSize() - at);
-      found.add(all.asSlice(at, bytes).asByteBuffer(), 0, bytes);
+    for (long at = 0; at < mapped.byteSize(); at += BUFFER_BYTES) {
+      int bytes = (int) Math.min(BUFFER_BYTES, mapped.byteSize() - at);
+      found.add(mapped.asSlice(at, bytes).asByteBuffer(), 0, bytes);
     }
     if (found.value() != crc.value()) {
       throw new IOException("a temporary file in '" + directory + "' has a wrong checksum");
     }
-    return all;
   }
 
   @Override
-  public void close() throws IOException {
-    file.close();
+  public void close() {
+    arena.close();
+    unchecked(file::close);
   }
 }

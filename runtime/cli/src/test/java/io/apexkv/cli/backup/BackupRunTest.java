@@ -12,6 +12,7 @@ import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.backup.WritePause;
+import io.apexkv.kernel.backup.client.Backup;
 import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
@@ -56,7 +57,7 @@ class BackupRunTest {
     // This leaves snapshots, so the short timeouts below wait for no disk.
     assertFalse(save("unpaused", LONG, 0, false).foundNoCut());
 
-    BackupRun.Consistency fallback = save("fallback", SHORT, REFUSED_PAUSE_MILLIS, false);
+    Backup.Saved fallback = save("fallback", SHORT, REFUSED_PAUSE_MILLIS, false);
     assertTrue(fallback.foundNoCut());
     assertFalse(fallback.isPointInTime());
     try (BackupFile backup = BackupFile.open(directory.resolve("fallback"))) {
@@ -69,14 +70,14 @@ class BackupRunTest {
     assertTrue(error.toString().contains("can't find a consistent cut"), error::toString);
   }
 
-  private BackupRun.Consistency save(
-      String name, Duration timeout, int pauseMillis, boolean needsCut) throws IOException {
+  private Backup.Saved save(String name, Duration timeout, int pauseMillis, boolean needsCut)
+      throws IOException {
     Screen screen =
         Screen.of(new CommandLine(CommandLine.Model.CommandSpec.create()).getCommandSpec());
     try (BackupSources sources = new BackupSources(addresses, timeout);
         BackupWriter writer = new BackupWriter(directory.resolve(name));
         ProgressLine progress = new ProgressLine(screen)) {
-      BackupRun.Consistency saved =
+      Backup.Saved saved =
           new BackupRun(sources, writer, progress)
               .run(Instant.now(), 0, 0, RestoredPolicy.DEFAULT, pauseMillis, needsCut);
       writer.commit();

@@ -3,6 +3,8 @@ package io.apexkv.cli.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.backup.LeaderPosition;
+import io.apexkv.kernel.backup.client.GroupSpool;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -10,12 +12,12 @@ import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupHeader;
 import io.apexkv.server.backup.BackupWriter;
-import io.apexkv.server.backup.ItemSnapshotWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,15 +43,15 @@ final class GroupSpoolTest {
   void eachKeyHasItsLastChangeUpToTheCutAndNoTransactionRecordIsLeft(@TempDir Path directory)
       throws Exception {
     Path file = directory.resolve("backup");
-    try (GroupSpool spool = new GroupSpool(directory);
-        BackupWriter writer = new BackupWriter(file)) {
-      spool.add(item('x', 100_000).buffer()); // a failed attempt
-      spool.begin();
+    try (BackupWriter writer = new BackupWriter(file);
+        GroupSpool spool = new GroupSpool(new FileBackupStorage(writer, Instant.now()))) {
+      spool.beginSnapshot().accept(item('x', 100_000).buffer()); // a failed attempt
+      Consumer<ByteBuffer> snapshot = spool.beginSnapshot();
       for (char key = 'a'; key <= 'd'; key++) {
-        spool.add(item(key, 1).buffer());
+        snapshot.accept(item(key, 1).buffer());
       }
-      spool.add(item(HiddenKeys.txnRecord(2, 7), 9).buffer());
-      spool.end(SnapshotHeader.empty(1, 10, 1), Instant.EPOCH);
+      snapshot.accept(item(HiddenKeys.txnRecord(2, 7), 9).buffer());
+      spool.endSnapshot(SnapshotHeader.empty(1, 10, 1));
       spool.changed(10, item('a', 2));
       spool.changed(11, item('b', 0));
       spool.changed(11, item('b', 100_000));
@@ -59,10 +61,7 @@ final class GroupSpoolTest {
       spool.changed(13, item('d', 0));
       spool.changed(13, item('e', 4));
       writer.begin(new BackupHeader(new ClusterId(0, 1), Instant.EPOCH, 1));
-      ItemSnapshotWriter out = new ItemSnapshotWriter(writer);
-      out.beginGroup();
-      spool.rollForward(12, out);
-      out.endGroup(1, 12, 1, 0);
+      spool.rollForward(new LeaderPosition(1, 1, 12, 12, 0, 12, 0, 0), System.nanoTime(), 4096);
       writer.commit();
     }
     List<String> found = new ArrayList<>();

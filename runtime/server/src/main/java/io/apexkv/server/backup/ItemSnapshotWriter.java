@@ -3,7 +3,6 @@ package io.apexkv.server.backup;
 import io.apexkv.kernel.base.Check;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 
 /** Writes items into a backup, as snapshots without sessions, one group after the other. */
 public final class ItemSnapshotWriter {
@@ -34,14 +33,8 @@ public final class ItemSnapshotWriter {
   }
 
   public void endGroup(long group, long index, long term, long logTimeMillis) throws IOException {
-    endGroup(group, index, term, logTimeMillis, Duration.ZERO);
-  }
-
-  /** Ends a group whose state existed so long after the backup began. */
-  public void endGroup(long group, long index, long term, long logTimeMillis, Duration savedAfter)
-      throws IOException {
     flush();
-    boolean isSame = writer.endGroup(header.header(group, index, term, logTimeMillis), savedAfter);
+    boolean isSame = writer.endGroup(header.header(group, index, term, logTimeMillis));
     Check.that(isSame, "the writer got the items that were counted");
   }
 

@@ -3,7 +3,6 @@ package io.apexkv.server.backup;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.wire.Configuration;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 
@@ -31,19 +30,7 @@ final class SnapshotHeaderBuilder {
   }
 
   SnapshotHeader header(long group, long index, long term, long logTimeMillis) {
-    return new SnapshotHeader(
-        group,
-        index,
-        term,
-        logTimeMillis,
-        SnapshotHeader.digest(digest, 0),
-        items,
-        bytes,
-        0,
-        0,
-        crc.value(),
-        true,
-        Configuration.FIRST,
-        0);
+    return SnapshotHeader.empty(group, index, term, logTimeMillis)
+        .withItems(items, bytes, digest, crc.value());
   }
 }

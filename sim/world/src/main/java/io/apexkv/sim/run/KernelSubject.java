@@ -123,6 +123,14 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
+  public long txnRecordDigest(int group) {
+    long[] sum = {0};
+    ResidentKeys.forEachTxnRecord(
+        engines.engine(group), item -> sum[0] += Items.digest(item.buffer(), item.item()));
+    return sum[0];
+  }
+
+  @Override
   public void observeRemovals(Consumer<StoredWrite> listener) {
     observed.observeRemovals(listener);
   }

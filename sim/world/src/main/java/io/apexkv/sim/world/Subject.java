@@ -38,6 +38,11 @@ public interface Subject {
    */
   record Contents(long version, long itemDigest, long lastWriteVersion) {}
 
+  /** The part of a partition's item digest that comes from the records of two-phase commit. */
+  default long txnRecordDigest(int group) {
+    return 0;
+  }
+
   /** The contents of a partition; null if they can't be seen. */
   default @Nullable Contents contents(int group) {
     return null;

@@ -28,7 +28,7 @@ final class OneMomentCheck implements WorldObserver {
     /** By version: when a write was first applied. */
     final TreeMap<Long, Long> writeNanos = new TreeMap<>();
 
-    /** By version. */
+    /** By version, without the records of transactions, which a cut leaves out. */
     final TreeMap<Long, Long> itemDigests = new TreeMap<>();
 
     /** The highest version seen. PERSIST stores an item again, but under its old version. */
@@ -58,13 +58,18 @@ final class OneMomentCheck implements WorldObserver {
         timeline.version = Math.max(timeline.version, contents.version());
         ReplicaView replica = subject.replica(i + 1);
         if (!replica.isLoading() && !replica.isInsideEntry()) {
-          timeline.itemDigests.putIfAbsent(contents.version(), contents.itemDigest());
+          int group = i + 1;
+          timeline.itemDigests.computeIfAbsent(
+              contents.version(), _ -> contents.itemDigest() - subject.txnRecordDigest(group));
         }
       }
     }
   }
 
   void verify(SimulatedBackup backup) {
+    if (!backup.hasCut()) {
+      return;
+    }
     backup.groups().forEach(saved -> verifyItems(saved.header()));
     verifyCut(
         backup.beganNanos(),

@@ -3,6 +3,8 @@ package io.apexkv.sim.feature.restores;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.backup.LeaderPosition;
+import io.apexkv.kernel.backup.client.BackupNetwork;
+import io.apexkv.kernel.backup.client.CutFinder;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.Items;
@@ -16,7 +18,6 @@ import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.FaultTrigger;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.ReferenceClock;
 import io.apexkv.sim.world.SimNode;
@@ -37,7 +38,8 @@ import java.util.function.Consumer;
  *       below 2^53.
  *   <li>A restored key keeps its version.
  *   <li>A watch from an earlier cluster's position gets HISTORY_GONE.
- *   <li>A point-in-time backup, and each further cut, passes the {@link OneMomentCheck}.
+ *   <li>A point-in-time backup passes the {@link OneMomentCheck}. So do the further backups and
+ *       cuts that some plans take during the faults.
  * </ul>
  */
 public final class RestoreFeature implements Feature, WorldObserver {
@@ -52,6 +54,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
   private static final long BACKUP_NANOS = 30_000 * MILLI;
 
   private static final int CUT_PROBERS = 3;
+  private static final long BACKUP_PAUSE_NANOS = 100 * MILLI;
   private static final long PROBE_PAUSE_NANOS = 20 * MILLI;
   private static final List<ClauseKind> KINDS =
       List.of(ClauseKind.LOCK, ClauseKind.PUT, ClauseKind.GRANT);
@@ -66,6 +69,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
   private record Cut(long beganNanos, List<Long> versions) {}
 
   private final List<Cut> cuts = new ArrayList<>();
+  private final List<SimulatedBackup> furtherBackups = new ArrayList<>();
   private final RunContext context;
   private final OneMomentCheck oneMoment;
   private final Consumer<String> narration;
@@ -75,6 +79,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
 
   private World world;
   private boolean isProbing;
+  private boolean haveFaultsEnded;
 
   /** The most recently started backup. */
   private @Nullable SimulatedBackup begun;
@@ -98,51 +103,57 @@ public final class RestoreFeature implements Feature, WorldObserver {
   @Override
   public void struck(Fault fault, int nodes) {
     if (fault.kind() == FaultKind.RESTORE) {
-      begun = new SimulatedBackup(world);
+      begun = newBackup();
     }
   }
 
+  private SimulatedBackup newBackup() {
+    return new SimulatedBackup(world, world.plan().seed() % 3 == 0, _ -> {});
+  }
+
+  /** One backup meets few faults, so more are taken, and more cuts are searched. */
   @Override
   public void prepare() {
-    if (!hasCuedFaults()) {
-      startProbes();
+    Plan plan = context.plan();
+    isProbing = plan.cluster().groups() > 1 && plan.workload().has(ExtraWorkload.UNCOMMON_REQUESTS);
+    if (isProbing) {
+      backUpAgain();
+      for (int prober = 1; prober <= CUT_PROBERS; prober++) {
+        probeCuts(new Prng(world.luck().draw(Purpose.FAULT, world.nowNanos(), prober, 0)));
+      }
     }
+  }
+
+  private void backUpAgain() {
+    if (!haveFaultsEnded) {
+      furtherBackups.add(
+          new SimulatedBackup(
+              world, true, _ -> world.after(BACKUP_PAUSE_NANOS, this::backUpAgain)));
+    }
+  }
+
+  /** Each search stalls, and its pause of 1 ms expires. */
+  private void probeCuts(Prng prng) {
+    if (!isProbing) {
+      return;
+    }
+    long beganNanos = world.nowNanos();
+    BackupNetwork network = new SimulatedBackupNetwork(world, prng, true);
+    Runnable again = () -> network.after(PROBE_PAUSE_NANOS, () -> probeCuts(prng));
+    Consumer<CutFinder.Cut> found =
+        cut -> {
+          List<Long> versions = cut.positions().stream().map(LeaderPosition::version).toList();
+          cuts.add(new Cut(beganNanos, versions));
+          again.run();
+        };
+    new CutFinder(network, world.plan().cluster().groups(), 1, found, _ -> again.run())
+        .search(network.addresses().getFirst());
   }
 
   @Override
   public void recover() {
-    if (hasCuedFaults()) {
-      startProbes();
-    }
-  }
-
-  /** Probes must not use up the faults that wait for the backup's requests. */
-  private boolean hasCuedFaults() {
-    return context.plan().faults().stream()
-        .anyMatch(fault -> fault.cue() == FaultTrigger.BACKUP_REQUEST);
-  }
-
-  /** A backup has only one cut, so more are searched while the clients run. */
-  private void startProbes() {
-    Plan plan = context.plan();
-    isProbing = plan.cluster().groups() > 1 && plan.workload().has(ExtraWorkload.UNCOMMON_REQUESTS);
-    for (int prober = 1; prober <= CUT_PROBERS && isProbing; prober++) {
-      probeCuts(new Prng(world.luck().draw(Purpose.FAULT, world.nowNanos(), prober, 0)));
-    }
-  }
-
-  private void probeCuts(Prng prng) {
-    long beganNanos = world.nowNanos();
-    Consumer<List<LeaderPosition>> then =
-        cut -> {
-          if (!cut.isEmpty()) {
-            cuts.add(new Cut(beganNanos, cut.stream().map(LeaderPosition::version).toList()));
-          }
-          context.world().after(PROBE_PAUSE_NANOS, () -> probeCuts(prng));
-        };
-    if (isProbing) {
-      new SimulatedCutFinder(context.world(), prng, then).probe();
-    }
+    haveFaultsEnded = true;
+    furtherBackups.forEach(SimulatedBackup::stop);
   }
 
   @Override
@@ -159,13 +170,14 @@ public final class RestoreFeature implements Feature, WorldObserver {
   @Override
   public void verify() {
     isProbing = false;
+    SimulatedBackup backup = begun;
     if (checksCuts()) {
       cuts.forEach(cut -> oneMoment.verifyCut(cut.beganNanos(), cut.versions()));
-    }
-    SimulatedBackup backup = begun;
-    if (backup != null && backup.isPointInTime() && checksCuts()) {
-      await(backup);
-      oneMoment.verify(backup);
+      furtherBackups.forEach(oneMoment::verify);
+      if (backup != null && world.plan().cluster().groups() > 1) {
+        await(backup);
+        oneMoment.verify(backup);
+      }
     }
     boolean isChecked = context.isOn(NAME) || !context.restoreChecks().isEmpty();
     if (backup == null || !isChecked || context.isStopped()) {
@@ -174,7 +186,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
     await(backup);
     restore("the backup is restored", backup);
     restore("it is restored again", backup);
-    SimulatedBackup later = new SimulatedBackup(world);
+    SimulatedBackup later = newBackup();
     await(later);
     restore("a backup of that cluster is restored", later);
   }
