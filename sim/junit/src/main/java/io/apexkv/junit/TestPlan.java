@@ -104,6 +104,7 @@ final class TestPlan {
         0,
         cluster.everyNode(),
         Outsiders.DEAD,
-        List.of());
+        List.of(),
+        0);
   }
 }

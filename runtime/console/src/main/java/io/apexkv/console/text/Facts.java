@@ -37,6 +37,12 @@ public final class Facts {
     return this;
   }
 
+  /** Adds a nested object with the entries of a map. */
+  public Facts addMap(String name, Map<String, ?> entries) {
+    object(name).values.putAll(entries);
+    return this;
+  }
+
   /** Adds an empty nested object, and returns that object. */
   public Facts object(String name) {
     Facts nested = new Facts();

@@ -1,38 +1,24 @@
 package io.apexkv.sim.campaign;
 
-import tools.jackson.core.JsonGenerator;
+import io.apexkv.console.text.Facts;
 
-/** Writes the field {@code coverage}, for a stored summary and for {@code --json}. */
+/** The field {@code coverage}, for a stored summary and for {@code --json}. */
 public final class CoverageJson {
   private CoverageJson() {}
 
-  public static void write(JsonGenerator json, CoverageHistory coverage) {
-    json.writeObjectPropertyStart("coverage");
-    write(json, coverage.branches());
-    json.writeObjectPropertyStart("packages");
-    coverage
-        .packages()
-        .forEach(
-            (name, branches) -> {
-              json.writeObjectPropertyStart(name);
-              write(json, branches);
-              json.writeEndObject();
-            });
-    json.writeEndObject();
-    json.writeArrayPropertyStart("samples");
-    for (CoverageHistory.Sample sample : coverage.samples()) {
-      json.writeStartObject();
-      json.writeNumberProperty("elapsedNanos", sample.elapsedNanos());
-      json.writeNumberProperty("coveredBranches", sample.branches());
-      json.writeNumberProperty("states", sample.states());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeEndObject();
+  public static Facts of(CoverageHistory coverage) {
+    Facts json = of(coverage.branches());
+    Facts packages = json.object("packages");
+    coverage.packages().forEach((name, branches) -> packages.add(name, of(branches)));
+    return json.add("samples", coverage.samples().stream().map(CoverageJson::of).toList());
   }
 
-  private static void write(JsonGenerator json, CoverageHistory.Branches branches) {
-    json.writeNumberProperty("coveredBranches", branches.covered());
-    json.writeNumberProperty("totalBranches", branches.total());
+  private static Facts of(CoverageHistory.Sample sample) {
+    Facts json = new Facts().add("elapsedNanos", sample.elapsedNanos());
+    return json.add("coveredBranches", sample.branches()).add("states", sample.states());
+  }
+
+  private static Facts of(CoverageHistory.Branches all) {
+    return new Facts().add("coveredBranches", all.covered()).add("totalBranches", all.total());
   }
 }

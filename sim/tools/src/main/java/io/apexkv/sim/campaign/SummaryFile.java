@@ -1,9 +1,9 @@
 package io.apexkv.sim.campaign;
 
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.search.Corpus;
 import io.apexkv.sim.search.Feedback;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -14,11 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -39,97 +37,61 @@ final class SummaryFile {
   private SummaryFile() {}
 
   static String write(CampaignSummary summary) {
-    String object = values(summary);
-    long checksum = parse(object.getBytes(StandardCharsets.UTF_8)).checksum();
-    return object.substring(0, object.length() - 1) + ",\"" + CHECKSUM + "\":" + checksum + "}\n";
+    Facts json = values(summary);
+    long checksum = parse(json.json().getBytes(StandardCharsets.UTF_8)).checksum();
+    return json.add(CHECKSUM, checksum).json() + "\n";
   }
 
-  private static String values(CampaignSummary summary) {
+  private static Facts values(CampaignSummary summary) {
     Totals totals = summary.totals();
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
-      json.writeStartObject();
-      json.writeNumberProperty("format", FORMAT);
-      json.writeStringProperty("build", summary.build().fingerprint());
-      json.writeStringProperty("commit", summary.build().commit());
-      json.writeStringProperty("classPath", summary.build().classPath());
-      json.writeArrayPropertyStart("options");
-      summary.options().forEach(json::writeString);
-      json.writeEndArray();
-      json.writeNumberProperty("elapsedNanos", summary.elapsedNanos());
-      if (summary.isUnfinished()) {
-        json.writeNumberProperty(UNFINISHED, 1);
-      }
-      json.writeStringProperty("seeds", totals.seeds.toString());
-      json.writeStringProperty("failed", totals.failed.toString());
-      json.writeStringProperty("undecided", totals.undecided.toString());
-      json.writeObjectPropertyStart("tables");
-      totals.tables.forEach(
-          (name, counts) -> {
-            json.writeObjectPropertyStart(name);
-            counts.forEach(json::writeNumberProperty);
-            json.writeEndObject();
-          });
-      json.writeEndObject();
-      json.writeArrayPropertyStart("marks");
-      totals.marks.values().forEach(tally -> write(json, tally));
-      json.writeEndArray();
-      json.writeArrayPropertyStart("failures");
-      totals.failures.values().forEach(failure -> write(json, failure));
-      json.writeEndArray();
-      if (!totals.coverage.isEmpty()) {
-        json.writeArrayPropertyStart(CORPUS);
-        totals.corpus.entries().forEach(entry -> write(json, entry));
-        json.writeEndArray();
-        CoverageJson.write(json, totals.coverage);
-      }
-      json.writeEndObject();
+    Facts json =
+        new Facts()
+            .add("format", FORMAT)
+            .add("build", summary.build().fingerprint())
+            .add("commit", summary.build().commit())
+            .add("classPath", summary.build().classPath())
+            .add("options", summary.options())
+            .add("elapsedNanos", summary.elapsedNanos());
+    if (summary.isUnfinished()) {
+      json.add(UNFINISHED, 1);
     }
-    return text.toString();
+    json.add("seeds", totals.seeds.toString()).add("failed", totals.failed.toString());
+    json.add("undecided", totals.undecided.toString());
+    totals.tables.forEach(json.object("tables")::addMap);
+    json.add("marks", totals.marks.values().stream().map(SummaryFile::json).toList());
+    json.add("failures", totals.failures.values().stream().map(SummaryFile::json).toList());
+    if (!totals.coverage.isEmpty()) {
+      json.add(CORPUS, totals.corpus.entries().stream().map(SummaryFile::json).toList());
+      json.add("coverage", CoverageJson.of(totals.coverage));
+    }
+    return json;
   }
 
-  private static void write(JsonGenerator json, MarkTally tally) {
-    json.writeStartObject();
-    json.writeStringProperty("label", tally.label());
-    json.writeStringProperty("story", tally.story());
-    json.writeNumberProperty("requiredFrom", tally.requiredFrom());
-    json.writeNumberProperty("enabled", tally.enabled());
-    json.writeNumberProperty("runs", tally.runs());
-    json.writeNumberProperty("hits", tally.hits());
-    json.writeEndObject();
+  private static Facts json(MarkTally tally) {
+    Facts json = new Facts().add("label", tally.label()).add("story", tally.story());
+    json.add("requiredFrom", tally.requiredFrom()).add("enabled", tally.enabled());
+    return json.add("runs", tally.runs()).add("hits", tally.hits());
   }
 
-  private static void write(JsonGenerator json, FailedSeed failure) {
-    json.writeStartObject();
-    json.writeNumberProperty("seed", failure.seed());
-    json.writeStringProperty("check", failure.check());
-    json.writeStringProperty("message", failure.message());
-    json.writeNumberProperty("event", failure.event());
-    json.writeNumberProperty("timeNanos", failure.timeNanos());
-    json.writeNumberProperty("traceHash", failure.traceHash());
-    json.writeNumberProperty("events", failure.events());
-    json.writeNumberProperty("simulatedNanos", failure.simulatedNanos());
-    if (!failure.recipe().isEmpty()) {
-      json.writeStringProperty(RECIPE, failure.recipe());
-    }
-    json.writeEndObject();
+  private static Facts json(FailedSeed failure) {
+    Facts json = new Facts().add("seed", failure.seed()).add("check", failure.check());
+    json.add("message", failure.message()).add("event", failure.event());
+    json.add("timeNanos", failure.timeNanos()).add("traceHash", failure.traceHash());
+    json.add("events", failure.events()).add("simulatedNanos", failure.simulatedNanos());
+    return failure.recipe().isEmpty() ? json : json.add(RECIPE, failure.recipe());
   }
 
-  private static void write(JsonGenerator json, Corpus.Entry entry) {
-    json.writeStartObject();
-    json.writeStringProperty(RECIPE, entry.recipe());
-    json.writeNumberProperty("cost", entry.cost());
-    json.writeBinaryProperty("targets", entry.targets().toByteArray());
-    json.writeArrayPropertyStart("sightings");
-    for (Feedback.Sighting sighting : entry.sightings()) {
-      json.writeStartObject();
-      json.writeNumberProperty("state", sighting.state());
-      json.writeNumberProperty("node", sighting.node());
-      json.writeNumberProperty("atMicros", sighting.atMicros());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeEndObject();
+  private static Facts json(Corpus.Entry entry) {
+    Facts json = new Facts().add(RECIPE, entry.recipe()).add("cost", entry.cost());
+    json.add("targets", Base64.getEncoder().encodeToString(entry.targets().toByteArray()));
+    return json.add("sightings", entry.sightings().stream().map(SummaryFile::json).toList());
+  }
+
+  private static Facts json(Feedback.Sighting at) {
+    return new Facts()
+        .add("state", at.state())
+        .add("node", at.node())
+        .add("atMicros", at.atMicros());
   }
 
   /**

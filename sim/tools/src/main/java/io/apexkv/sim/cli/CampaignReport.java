@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.Facts;
 import io.apexkv.sim.campaign.CampaignSummary;
 import io.apexkv.sim.campaign.CoverageHistory;
 import io.apexkv.sim.campaign.CoverageJson;
@@ -11,23 +12,18 @@ import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.TraceHash;
 import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /**
  * The report of a campaign, for people and as JSON. Except for the elapsed time, the speed and the
  * count of seeds that ran twice, it depends only on the build, the options and the seeds.
  */
 final class CampaignReport {
-
-  private static final JsonFactory JSON = new JsonFactory();
 
   private CampaignReport() {}
 
@@ -159,96 +155,60 @@ final class CampaignReport {
 
   static String json(CampaignSummary summary) {
     Totals totals = summary.totals();
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
-      json.writeStartObject();
-      json.writeNumberProperty("seeds", totals.runs());
-      json.writeBooleanProperty("passed", summary.passed());
-      json.writeNumberProperty("elapsedNanos", summary.elapsedNanos());
-      json.writeStringProperty("build", summary.build().fingerprint());
-      json.writeStringProperty("commit", summary.build().commit());
-      strings(json, "options", summary.options());
-      json.writeStringProperty("ranges", totals.seeds().toString());
-      json.writeStringProperty("traceHash", TraceHash.hex(totals.hash()));
-      json.writeNumberProperty("events", totals.events());
-      json.writeNumberProperty("simulatedNanos", totals.simulatedNanos());
-      json.writeNumberProperty("seedsRunTwice", totals.runsTwice());
-      if (summary.isOfGuest()) {
-        List.of(GuestWork.FAULTS, GuestWork.ANSWERS, GuestWork.SUCCESSES, GuestWork.IDLE_RUNS)
-            .forEach(sum -> json.writeNumberProperty(sum, totals.sum(sum)));
-      } else {
-        kernel(json, totals);
-      }
-      if (!totals.coverage().isEmpty()) {
-        CoverageJson.write(json, totals.coverage());
-        json.writeNumberProperty("keptPlans", totals.corpus().entries().size());
-      }
-      strings(json, "missing", summary.missing());
-      failures(json, totals);
-      json.writeEndObject();
+    Facts json =
+        new Facts()
+            .add("seeds", totals.runs())
+            .add("passed", summary.passed())
+            .add("elapsedNanos", summary.elapsedNanos())
+            .add("build", summary.build().fingerprint())
+            .add("commit", summary.build().commit())
+            .add("options", summary.options())
+            .add("ranges", totals.seeds().toString())
+            .add("traceHash", TraceHash.hex(totals.hash()))
+            .add("events", totals.events())
+            .add("simulatedNanos", totals.simulatedNanos())
+            .add("seedsRunTwice", totals.runsTwice());
+    if (summary.isOfGuest()) {
+      List.of(GuestWork.FAULTS, GuestWork.ANSWERS, GuestWork.SUCCESSES, GuestWork.IDLE_RUNS)
+          .forEach(sum -> json.add(sum, totals.sum(sum)));
+    } else {
+      kernel(json, totals);
     }
-    return text.toString();
+    if (!totals.coverage().isEmpty()) {
+      json.add("coverage", CoverageJson.of(totals.coverage()));
+      json.add("keptPlans", totals.corpus().entries().size());
+    }
+    return json.add("missing", summary.missing()).add("failures", failures(totals)).json();
   }
 
-  private static void kernel(JsonGenerator json, Totals totals) {
-    json.writeNumberProperty("acknowledgedWrites", totals.acknowledgedWrites());
-    json.writeNumberProperty("acknowledgedReads", totals.acknowledgedReads());
-    json.writeNumberProperty("leaderChanges", totals.leaderChanges());
-    json.writeNumberProperty("livenessOperations", totals.livenessOperations());
-    json.writeNumberProperty("livenessOk", totals.livenessOk());
-    Reports.counts(json, "faults", totals.injected());
-    OverlapReport.json(json, totals.pairs());
-    Reports.counts(json, "idleFaults", totals.pairs().idle());
+  private static void kernel(Facts json, Totals totals) {
+    json.add("acknowledgedWrites", totals.acknowledgedWrites())
+        .add("acknowledgedReads", totals.acknowledgedReads())
+        .add("leaderChanges", totals.leaderChanges())
+        .add("livenessOperations", totals.livenessOperations())
+        .add("livenessOk", totals.livenessOk())
+        .addMap("faults", totals.injected())
+        .add("pairs", totals.pairs().all().stream().map(OverlapReport::json).toList())
+        .addMap("idleFaults", totals.pairs().idle());
     if (!totals.exemptions().isEmpty()) {
-      Reports.counts(json, "exemptions", totals.exemptions());
-      json.writeNumberProperty("seedsSkippingCheckClass", totals.seedsSkippingCheckClass());
+      json.addMap("exemptions", totals.exemptions());
+      json.add("seedsSkippingCheckClass", totals.seedsSkippingCheckClass());
     }
-    json.writeObjectPropertyStart("marks");
+    Facts marks = json.object("marks");
     for (MarkTally tally : totals.marks()) {
-      json.writeObjectPropertyStart(tally.label());
-      json.writeNumberProperty("enabled", tally.enabled());
-      json.writeNumberProperty("askedFrom", tally.requiredFrom());
-      json.writeNumberProperty("runs", tally.runs());
-      json.writeNumberProperty("hits", tally.hits());
-      json.writeEndObject();
+      Facts mark = marks.object(tally.label()).add("enabled", tally.enabled());
+      mark.add("askedFrom", tally.requiredFrom())
+          .add("runs", tally.runs())
+          .add("hits", tally.hits());
     }
-    json.writeEndObject();
   }
 
-  /** Writes every failed seed; only its number if {@link Totals} kept no details. */
-  static void failures(JsonGenerator json, Totals totals) {
-    List<FailedSeed> known = totals.failures();
-    json.writeArrayPropertyStart("failures");
-    for (FailedSeed failure : known) {
-      json.writeStartObject();
-      json.writeNumberProperty("seed", failure.seed());
-      json.writeBooleanProperty("passed", false);
-      json.writeStringProperty("traceHash", TraceHash.hex(failure.traceHash()));
-      json.writeNumberProperty("events", failure.events());
-      json.writeNumberProperty("simulatedNanos", failure.simulatedNanos());
-      json.writeStringProperty("check", failure.check());
-      json.writeStringProperty("message", failure.message());
-      json.writeNumberProperty("event", failure.event());
-      if (!failure.recipe().isEmpty()) {
-        json.writeStringProperty("recipe", failure.recipe());
-      }
-      json.writeEndObject();
-    }
+  /** Every failed seed; only its number if {@link Totals} kept no details. */
+  static List<Facts> failures(Totals totals) {
+    List<Facts> all = new ArrayList<>(totals.failures().stream().map(Reports::json).toList());
     totals.failed().stream()
-        .skip(known.size())
-        .forEach(
-            seed -> {
-              json.writeStartObject();
-              json.writeNumberProperty("seed", seed);
-              json.writeBooleanProperty("passed", false);
-              json.writeEndObject();
-            });
-    json.writeEndArray();
-  }
-
-  static void strings(JsonGenerator json, String name, List<String> strings) {
-    json.writeArrayPropertyStart(name);
-    strings.forEach(json::writeString);
-    json.writeEndArray();
+        .skip(all.size())
+        .forEach(seed -> all.add(new Facts().add("seed", seed).add("passed", false)));
+    return all;
   }
 }

@@ -1,9 +1,11 @@
 package io.apexkv.sim.cli;
 
 import io.apexkv.console.shell.Printable;
+import io.apexkv.console.text.Facts;
 import io.apexkv.sim.campaign.CampaignSummary;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.SeedSet;
+import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.mutants.ChangedSource;
 import io.apexkv.sim.mutants.LineProbes.Probe;
 import io.apexkv.sim.mutants.LineProbes.Scope;
@@ -18,9 +20,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** The report of {@code apex sim --changed}, for people and as JSON. */
 record ChangeReport(
@@ -81,33 +80,23 @@ record ChangeReport(
   }
 
   String json() {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
-      json.writeStartObject();
-      json.writeBooleanProperty("passed", passed());
-      json.writeStringProperty("revision", revision);
-      json.writeNumberProperty("seeds", summary.totals().runs());
-      json.writeStringProperty("ranges", summary.totals().seeds().toString());
-      json.writeStringProperty("traceHash", TraceHash.hex(summary.totals().hash()));
-      Reports.counts(json, "profiles", runsByProfile());
-      json.writeNumberProperty("changedLines", count(changed()));
-      json.writeObjectPropertyStart("unreachedLines");
-      unreached()
-          .forEach(
-              (path, lines) -> {
-                json.writeArrayPropertyStart(path);
-                lines.forEach(line -> json.writeNumber(line.intValue()));
-                json.writeEndArray();
-              });
-      json.writeEndObject();
-      CampaignReport.strings(json, "changedOutsideMethods", withoutLines());
-      CampaignReport.strings(json, "notSimulated", change.otherFiles());
-      CampaignReport.failures(json, summary.totals());
-      CampaignReport.strings(
-          json, "replays", summary.totals().failures().stream().map(this::replay).toList());
-      json.writeEndObject();
-    }
-    return text.toString();
+    Totals totals = summary.totals();
+    Facts unreached = new Facts();
+    unreached().forEach((path, lines) -> unreached.add(path, List.copyOf(lines)));
+    return new Facts()
+        .add("passed", passed())
+        .add("revision", revision)
+        .add("seeds", totals.runs())
+        .add("ranges", totals.seeds().toString())
+        .add("traceHash", TraceHash.hex(totals.hash()))
+        .addMap("profiles", runsByProfile())
+        .add("changedLines", count(changed()))
+        .add("unreachedLines", unreached)
+        .add("changedOutsideMethods", withoutLines())
+        .add("notSimulated", change.otherFiles())
+        .add("failures", CampaignReport.failures(totals))
+        .add("replays", totals.failures().stream().map(this::replay).toList())
+        .json();
   }
 
   private String replay(FailedSeed failure) {

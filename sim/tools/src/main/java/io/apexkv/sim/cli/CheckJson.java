@@ -4,27 +4,17 @@ import io.apexkv.checker.history.ByteString;
 import io.apexkv.checker.history.History;
 import io.apexkv.checker.linearizability.Anomaly;
 import io.apexkv.checker.linearizability.Explanation;
+import io.apexkv.console.text.Facts;
 import io.apexkv.sim.cli.FileReport.Checked;
 import io.apexkv.sim.cli.FileReport.Skipped;
 import io.apexkv.sim.cli.FileReport.Unreadable;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.StreamWriteFeature;
-import tools.jackson.core.json.JsonFactory;
+import java.util.function.Function;
 
 /** Prints the results for scripts: one JSON object for each file, each on its own line. */
-final class CheckJson implements CheckPrinter {
-  private static final JsonFactory JSON =
-      JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
-
-  private final PrintWriter out;
-
-  CheckJson(PrintWriter out) {
-    this.out = out;
-  }
+record CheckJson(PrintWriter out) implements CheckPrinter {
 
   @Override
   public void progress(int done, String name) {}
@@ -34,97 +24,55 @@ final class CheckJson implements CheckPrinter {
 
   @Override
   public void print(FileReport report) {
-    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), out)) {
-      json.writeStartObject();
-      json.writeStringProperty("file", report.name());
-      json.writeStringProperty("verdict", report.verdict());
-      switch (report) {
-        case Checked checked -> write(json, checked);
-        case Unreadable unreadable -> json.writeStringProperty("reason", unreadable.reason());
-        case Skipped skipped -> json.writeStringProperty("reason", "it holds no history");
-      }
-      json.writeEndObject();
+    Facts json = new Facts().add("file", report.name()).add("verdict", report.verdict());
+    switch (report) {
+      case Checked checked -> add(json, checked);
+      case Unreadable unreadable -> json.add("reason", unreadable.reason());
+      case Skipped _ -> json.add("reason", "it holds no history");
     }
-    out.println();
+    out.println(json.json());
     out.flush();
   }
 
-  private static void write(JsonGenerator json, Checked checked) {
+  private static void add(Facts json, Checked checked) {
     History history = checked.recorded().history();
-    json.writeStringProperty("format", checked.recorded().format().title());
-    json.writeStringProperty("model", checked.recorded().model().word());
-    json.writeNumberProperty("operations", history.size());
-    json.writeNumberProperty("keys", checked.result().keyCount());
-    json.writeNumberProperty("steps", checked.result().steps());
+    json.add("format", checked.recorded().format().title());
+    json.add("model", checked.recorded().model().word()).add("operations", history.size());
+    json.add("keys", checked.result().keyCount()).add("steps", checked.result().steps());
     if (!checked.notes().isEmpty()) {
-      json.writeArrayPropertyStart("notes");
-      checked.notes().forEach(json::writeString);
-      json.writeEndArray();
+      json.add("notes", checked.notes());
     }
-    keys(json, "brokenKeys", history, checked.result().brokenKeys());
-    keys(json, "undecidedKeys", history, checked.result().undecidedKeys());
-    Explanation explanation = new Explanation(history, checked.recorded().model(), "line");
-    checked
-        .result()
-        .violation()
-        .ifPresent(violation -> write(json, history, violation, explanation));
+    json.add("brokenKeys", keys(history, checked.result().brokenKeys()));
+    json.add("undecidedKeys", keys(history, checked.result().undecidedKeys()));
+    Explanation words = new Explanation(history, checked.recorded().model(), "line");
+    checked.result().violation().ifPresent(each -> json.add("violation", of(history, each, words)));
   }
 
-  private static void write(
-      JsonGenerator json, History history, Anomaly violation, Explanation explanation) {
-    json.writeObjectPropertyStart("violation");
-    json.writeName("key");
-    key(json, history.keys().bytes(violation.key()));
-    json.writeName("operation");
+  private static Facts of(History history, Anomaly violation, Explanation words) {
     int culprit = violation.culprit();
-    operation(json, history, culprit, explanation.requestAndAnswer(culprit));
-    operations(json, "longestPrefix", history, violation.prefixOrder(), culprit, explanation);
-    operations(json, "concurrent", history, violation.neighbours(), culprit, explanation);
-    json.writeEndObject();
+    Function<Integer, Facts> other =
+        each -> operation(history, each, words.requestAndAnswerBefore(each, culprit));
+    return new Facts()
+        .add("key", key(history.keys().bytes(violation.key())))
+        .add("operation", operation(history, culprit, words.requestAndAnswer(culprit)))
+        .add("longestPrefix", violation.prefixOrder().stream().map(other).toList())
+        .add("concurrent", violation.neighbours().stream().map(other).toList());
   }
 
-  private static void operations(
-      JsonGenerator json,
-      String name,
-      History history,
-      List<Integer> operations,
-      int culprit,
-      Explanation explanation) {
-    json.writeArrayPropertyStart(name);
-    for (int operation : operations) {
-      operation(json, history, operation, explanation.requestAndAnswerBefore(operation, culprit));
-    }
-    json.writeEndArray();
+  private static Facts operation(History history, int operation, String words) {
+    Facts json = new Facts().add("process", history.process(operation)).add("operation", words);
+    json.add("invokedAtLine", history.invokedAt(operation));
+    long returnedAt = history.returnedAt(operation);
+    return returnedAt == History.NEVER ? json : json.add("returnedAtLine", returnedAt);
   }
 
-  private static void operation(JsonGenerator json, History history, int operation, String words) {
-    json.writeStartObject();
-    json.writeNumberProperty("process", history.process(operation));
-    json.writeStringProperty("operation", words);
-    json.writeNumberProperty("invokedAtLine", history.invokedAt(operation));
-    if (history.returnedAt(operation) != History.NEVER) {
-      json.writeNumberProperty("returnedAtLine", history.returnedAt(operation));
-    }
-    json.writeEndObject();
-  }
-
-  private static void keys(JsonGenerator json, String name, History history, List<Integer> keys) {
-    json.writeArrayPropertyStart(name);
-    for (int key : keys) {
-      key(json, history.keys().bytes(key));
-    }
-    json.writeEndArray();
+  private static List<Object> keys(History history, List<Integer> keys) {
+    return keys.stream().map(key -> key(history.keys().bytes(key))).toList();
   }
 
   /** As in recorded histories. */
-  private static void key(JsonGenerator json, ByteString key) {
+  private static Object key(ByteString key) {
     Optional<String> text = key.printable();
-    if (text.isPresent()) {
-      json.writeString(text.get());
-    } else {
-      json.writeStartObject();
-      json.writeStringProperty("base64", key.base64());
-      json.writeEndObject();
-    }
+    return text.isPresent() ? text.get() : new Facts().add("base64", key.base64());
   }
 }

@@ -1,103 +1,67 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.Facts;
 import io.apexkv.sim.mutants.HuntResult;
 import io.apexkv.sim.mutants.Kill;
 import io.apexkv.sim.mutants.Mutant;
 import io.apexkv.sim.mutants.SeedResult;
-import java.io.StringWriter;
 import java.util.List;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** The kill matrix as one JSON document, with everything that was seen. */
 final class KillJson {
 
-  private static final JsonFactory JSON = new JsonFactory();
-
   private KillJson() {}
 
   static String write(MutationRunInfo run, List<HuntResult> verdicts) {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
-      json.writeStartObject();
-      json.writeStringProperty("version", run.version());
-      json.writeStringProperty("commit", run.commit());
-      json.writeStringProperty("java", run.java());
-      json.writeStringProperty("machine", run.machine());
-      json.writeNumberProperty("jobs", run.jobs());
-      json.writeNumberProperty("ranges", run.ranges().count());
-      json.writeNumberProperty("seedsPerRange", run.ranges().seeds());
-      json.writeStringProperty("result", KillTable.sum(verdicts));
-      json.writeArrayPropertyStart("mutants");
-      for (HuntResult verdict : verdicts) {
-        write(json, verdict);
-      }
-      json.writeEndArray();
-      json.writeEndObject();
-    }
-    return text.toString();
+    return new Facts()
+        .add("version", run.version())
+        .add("commit", run.commit())
+        .add("java", run.java())
+        .add("machine", run.machine())
+        .add("jobs", run.jobs())
+        .add("ranges", run.ranges().count())
+        .add("seedsPerRange", run.ranges().seeds())
+        .add("result", KillTable.sum(verdicts))
+        .add("mutants", verdicts.stream().map(KillJson::of).toList())
+        .json();
   }
 
-  private static void write(JsonGenerator json, HuntResult verdict) {
+  private static Facts of(HuntResult verdict) {
     Mutant mutant = verdict.mutant();
-    json.writeStartObject();
-    json.writeNumberProperty("number", mutant.number());
-    json.writeStringProperty("name", mutant.name());
-    json.writeStringProperty("bug", mutant.bug());
-    json.writeStringProperty("rule", mutant.rule());
-    json.writeStringProperty("faults", mutant.familyLetters());
-    json.writeStringProperty("checker", mutant.checker().check());
-    json.writeBooleanProperty("killed", verdict.isKilled());
-    json.writeBooleanProperty("killedBySeeds", verdict.isKilledBySeeds());
-    if (mutant.rare().isPresent()) {
-      json.writeStringProperty("rare", mutant.rare().get());
-    }
-    json.writeBooleanProperty("medianSurvived", verdict.median().killer().isEmpty());
-    json.writeNumberProperty("medianSeeds", verdict.median().seeds());
-    json.writeNumberProperty("fewestSeeds", verdict.fewestSeeds());
-    json.writeNumberProperty("mostSeeds", verdict.mostSeeds());
-    json.writeNumberProperty("rangesSurvived", verdict.survived());
-    json.writeNumberProperty("medianNanos", verdict.medianNanos());
-    json.writeArrayPropertyStart("ranges");
-    for (Kill kill : verdict.kills()) {
-      write(json, kill);
-    }
-    json.writeEndArray();
+    Facts json = new Facts().add("number", mutant.number()).add("name", mutant.name());
+    json.add("bug", mutant.bug()).add("rule", mutant.rule());
+    json.add("faults", mutant.familyLetters()).add("checker", mutant.checker().check());
+    json.add("killed", verdict.isKilled()).add("killedBySeeds", verdict.isKilledBySeeds());
+    mutant.rare().ifPresent(why -> json.add("rare", why));
+    json.add("medianSurvived", verdict.median().killer().isEmpty())
+        .add("medianSeeds", verdict.median().seeds())
+        .add("fewestSeeds", verdict.fewestSeeds())
+        .add("mostSeeds", verdict.mostSeeds())
+        .add("rangesSurvived", verdict.survived())
+        .add("medianNanos", verdict.medianNanos())
+        .add("ranges", verdict.kills().stream().map(KillJson::of).toList());
     if (verdict.scenario().isPresent()) {
-      json.writeStringProperty("scenario", mutant.scenario().orElse(""));
-      json.writeBooleanProperty("killedInScenario", verdict.diesInScenario());
-      json.writeStringProperty("scenarioMessage", verdict.scenario().get().message());
+      json.add("scenario", mutant.scenario().orElse(""));
+      json.add("killedInScenario", verdict.diesInScenario());
+      json.add("scenarioMessage", verdict.scenario().get().message());
     }
-    json.writeNumberProperty("seedsWithFaultsOff", verdict.harmlessSeeds());
-    json.writeBooleanProperty("passesWithFaultsOff", verdict.harm().isEmpty());
-    if (verdict.harm().isPresent()) {
-      write(json, "failureWithFaultsOff", verdict.harm().get());
-    }
-    json.writeEndObject();
+    json.add("seedsWithFaultsOff", verdict.harmlessSeeds());
+    json.add("passesWithFaultsOff", verdict.harm().isEmpty());
+    verdict.harm().ifPresent(harm -> json.add("failureWithFaultsOff", of(harm)));
+    return json;
   }
 
-  private static void write(JsonGenerator json, Kill kill) {
-    json.writeStartObject();
-    json.writeNumberProperty("firstSeed", kill.firstSeed());
-    json.writeNumberProperty("lastSeed", kill.lastSeed());
-    json.writeNumberProperty("seeds", kill.seeds());
-    json.writeNumberProperty("elapsedNanos", kill.elapsedNanos());
-    json.writeNumberProperty("othersEnded", kill.othersEnded());
-    if (kill.killer().isPresent()) {
-      write(json, "killer", kill.killer().get());
-    }
-    if (kill.sick().isPresent()) {
-      write(json, "failsWithoutTheBug", kill.sick().get());
-    }
-    json.writeEndObject();
+  private static Facts of(Kill kill) {
+    Facts json = new Facts().add("firstSeed", kill.firstSeed()).add("lastSeed", kill.lastSeed());
+    json.add("seeds", kill.seeds()).add("elapsedNanos", kill.elapsedNanos());
+    json.add("othersEnded", kill.othersEnded());
+    kill.killer().ifPresent(killer -> json.add("killer", of(killer)));
+    kill.sick().ifPresent(sick -> json.add("failsWithoutTheBug", of(sick)));
+    return json;
   }
 
-  private static void write(JsonGenerator json, String name, SeedResult result) {
-    json.writeObjectPropertyStart(name);
-    json.writeNumberProperty("seed", result.seed());
-    json.writeStringProperty("check", result.failedCheck());
-    json.writeStringProperty("message", result.message());
-    json.writeEndObject();
+  private static Facts of(SeedResult result) {
+    Facts json = new Facts().add("seed", result.seed());
+    return json.add("check", result.failedCheck()).add("message", result.message());
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.Facts;
 import io.apexkv.sim.campaign.OverlapTally;
 import io.apexkv.sim.campaign.OverlapTotals;
 import java.io.PrintWriter;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import tools.jackson.core.JsonGenerator;
 
 /** Reports which faults overlapped which features: a summary as text, and all counts as JSON. */
 final class OverlapReport {
@@ -83,18 +83,10 @@ final class OverlapReport {
     return line;
   }
 
-  /** The field {@code pairs} of a campaign. */
-  static void json(JsonGenerator json, OverlapTotals pairs) {
-    json.writeArrayPropertyStart("pairs");
-    for (OverlapTally pair : pairs.all()) {
-      json.writeStartObject();
-      json.writeStringProperty("feature", pair.feature());
-      json.writeStringProperty("fault", pair.fault());
-      json.writeNumberProperty("seeds", pair.seeds());
-      json.writeNumberProperty("runs", pair.runs());
-      json.writeNumberProperty("meetings", pair.overlaps());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+  static Facts json(OverlapTally pair) {
+    Facts json = new Facts().add("feature", pair.feature()).add("fault", pair.fault());
+    return json.add("seeds", pair.seeds())
+        .add("runs", pair.runs())
+        .add("meetings", pair.overlaps());
   }
 }

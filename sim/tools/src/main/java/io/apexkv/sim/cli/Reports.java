@@ -2,6 +2,7 @@ package io.apexkv.sim.cli;
 
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.shell.ShellLine;
+import io.apexkv.console.text.Facts;
 import io.apexkv.sim.campaign.Determinism;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.GuestWork;
@@ -9,18 +10,13 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.world.TraceHash;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** Formats the report of one simulation run, as text or JSON. */
 final class Reports {
 
-  private static final JsonFactory JSON = new JsonFactory();
   private static final int COLUMNS = 80;
 
   private Reports() {}
@@ -146,38 +142,31 @@ final class Reports {
 
   /** One run as JSON. */
   static String json(RunResult result) {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
-      json.writeStartObject();
-      run(json, result);
-      counts(json, "faults", result.injected());
-      counts(json, "marks", result.marks());
-      counts(json, "meetings", result.met());
-      counts(json, "idleFaults", result.idle());
-      json.writeEndObject();
-    }
-    return text.toString();
+    Facts json =
+        json(
+            result.plan().seed(),
+            result.passed(),
+            result.traceHash(),
+            result.events(),
+            result.simulatedNanos());
+    return (result.passed() ? json : json(FailedSeed.of(result)))
+        .addMap("faults", result.injected())
+        .addMap("marks", result.marks())
+        .addMap("meetings", result.met())
+        .addMap("idleFaults", result.idle())
+        .json();
   }
 
-  private static void run(JsonGenerator json, RunResult result) {
-    json.writeNumberProperty("seed", result.plan().seed());
-    json.writeBooleanProperty("passed", result.passed());
-    json.writeStringProperty("traceHash", hash(result));
-    json.writeNumberProperty("events", result.events());
-    json.writeNumberProperty("simulatedNanos", result.simulatedNanos());
-    RunResult.Failure failure = result.failure();
-    if (failure != null) {
-      json.writeStringProperty("check", failure.check());
-      json.writeStringProperty("message", failure.message());
-      json.writeNumberProperty("event", failure.event());
-    }
+  static Facts json(FailedSeed run) {
+    Facts json = json(run.seed(), false, run.traceHash(), run.events(), run.simulatedNanos());
+    json.add("check", run.check()).add("message", run.message()).add("event", run.event());
+    return run.recipe().isEmpty() ? json : json.add("recipe", run.recipe());
   }
 
-  static void counts(JsonGenerator json, String name, Map<String, Long> counts) {
-    json.writeObjectPropertyStart(name);
-    for (Map.Entry<String, Long> each : counts.entrySet()) {
-      json.writeNumberProperty(each.getKey(), each.getValue());
-    }
-    json.writeEndObject();
+  private static Facts json(long seed, boolean passed, long hash, long events, long nanos) {
+    Facts json = new Facts().add("seed", seed).add("passed", passed);
+    return json.add("traceHash", TraceHash.hex(hash))
+        .add("events", events)
+        .add("simulatedNanos", nanos);
   }
 }

@@ -1,19 +1,15 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.console.text.Facts;
 import io.apexkv.sim.scenario.Scenario;
 import io.apexkv.sim.scenario.ScenarioResult;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** Results of scenarios, as a table for people and as JSON. */
 final class ScenarioTable {
 
-  private static final JsonFactory JSON = new JsonFactory();
   private static final String INDENT = "    ";
 
   private final int nameWidth;
@@ -83,24 +79,15 @@ final class ScenarioTable {
 
   /** One scenario as JSON. */
   static String json(ScenarioResult result, TraceVerdict trace, long millis) {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
-      json.writeStartObject();
-      json.writeStringProperty("scenario", result.scenario().name());
-      json.writeStringProperty("story", result.scenario().title());
-      json.writeBooleanProperty("passed", result.passed());
-      json.writeStringProperty("trace", trace.word());
-      json.writeNumberProperty("steps", steps(result.scenario()));
-      json.writeNumberProperty("simulatedMillis", result.simulatedNanos() / 1_000_000);
-      json.writeNumberProperty("millis", millis);
-      ScenarioResult.Failure failure = result.failure();
-      if (failure != null) {
-        json.writeStringProperty("check", failure.check());
-        json.writeStringProperty("message", failure.message());
-        json.writeNumberProperty("line", failure.line());
-      }
-      json.writeEndObject();
+    Scenario scenario = result.scenario();
+    Facts json = new Facts().add("scenario", scenario.name()).add("story", scenario.title());
+    json.add("passed", result.passed()).add("trace", trace.word()).add("steps", steps(scenario));
+    json.add("simulatedMillis", result.simulatedNanos() / 1_000_000).add("millis", millis);
+    ScenarioResult.Failure failure = result.failure();
+    if (failure != null) {
+      json.add("check", failure.check()).add("message", failure.message());
+      json.add("line", failure.line());
     }
-    return text.toString();
+    return json.json();
   }
 }

@@ -55,6 +55,7 @@ public final class DrillPlans {
         0,
         cluster.everyNode(),
         Outsiders.DEAD,
-        List.of());
+        List.of(),
+        0);
   }
 }

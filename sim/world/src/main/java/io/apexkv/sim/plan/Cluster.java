@@ -47,31 +47,7 @@ public record Cluster(
     }
   }
 
-  /** A cluster with the default knobs. */
-  public Cluster(
-      int nodes,
-      int groups,
-      Timing timing,
-      Limits limits,
-      int chunkBytes,
-      int memoryChunks,
-      DurabilityMode durability,
-      int spares,
-      MemtableFlushPolicy spilling) {
-    this(
-        nodes,
-        groups,
-        timing,
-        limits,
-        chunkBytes,
-        memoryChunks,
-        durability,
-        spares,
-        spilling,
-        List.of());
-  }
-
-  /** A cluster whose keys all stay in memory. */
+  /** A cluster with the default knobs, whose keys all stay in memory. */
   public Cluster(
       int nodes,
       int groups,
@@ -90,7 +66,8 @@ public record Cluster(
         memoryChunks,
         durability,
         spares,
-        MemtableFlushPolicy.NEVER);
+        MemtableFlushPolicy.NEVER,
+        List.of());
   }
 
   /** A cluster of founders with the usual durability. */

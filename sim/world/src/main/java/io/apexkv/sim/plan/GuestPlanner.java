@@ -76,7 +76,8 @@ public final class GuestPlanner {
         0,
         cluster.everyNode(),
         quiet.outsiders(),
-        List.of());
+        List.of(),
+        0);
   }
 
   private static Fault onNodes(Fault fault, Prng prng, Cluster cluster) {

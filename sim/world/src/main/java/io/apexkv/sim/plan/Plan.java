@@ -44,34 +44,6 @@ public record Plan(
     strikes = List.copyOf(strikes);
   }
 
-  /** A plan whose liveness phase takes all of its time. */
-  public Plan(
-      long seed,
-      Cluster cluster,
-      Shapes shapes,
-      Workload workload,
-      List<FaultKind> enabled,
-      List<Fault> faults,
-      long safetyNanos,
-      long livenessNanos,
-      int core,
-      Outsiders outsiders,
-      List<Strike> strikes) {
-    this(
-        seed,
-        cluster,
-        shapes,
-        workload,
-        enabled,
-        faults,
-        safetyNanos,
-        livenessNanos,
-        core,
-        outsiders,
-        strikes,
-        0);
-  }
-
   /** Whether the cluster has spare servers, or somebody changes its map. */
   public boolean changesCluster() {
     return cluster.spares() > 0 || faults.stream().anyMatch(fault -> fault.kind().isChange());
@@ -172,7 +144,8 @@ public record Plan(
         livenessNanos,
         core,
         outsiders,
-        strikes);
+        strikes,
+        0);
   }
 
   /** The same plan without the faults of some kinds. */

@@ -62,7 +62,8 @@ final class ForeignNodeInjector {
             ours.livenessNanos(),
             ours.core(),
             ours.outsiders(),
-            List.of());
+            List.of(),
+            0);
     World other = new World(theirs, world.factory());
     if (kind == Kind.FOUNDED) {
       other.runUntil(ELECTION_TIMEOUTS_TO_RUN * ours.cluster().timing().electionTimeoutNanos());
