@@ -4,6 +4,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
@@ -84,7 +85,7 @@ final class AppendReceiver {
   void follow(@Nullable Replica newLeader) {
     leader = newLeader;
     for (Replica other : replicas.others()) {
-      other.termOwed = false; // if it has to hear of a term by now, it hears by other means
+      other.settle(Owed.TERM); // if it has to hear of a term by now, it hears by other means
     }
     if (term == hardState.term()) {
       return;
@@ -198,7 +199,7 @@ final class AppendReceiver {
 
   /** Notes who sent an append of an older term, and is to be told the newer one. */
   void refuseStale(Replica staleLeader) {
-    staleLeader.termOwed = true;
+    staleLeader.owe(Owed.TERM);
   }
 
   /**
@@ -211,8 +212,10 @@ final class AppendReceiver {
       answer(current, writer);
     }
     for (Replica other : replicas.others()) {
-      if (other.termOwed && hardState.isDurable() && writer.appendAnswer(other, false, 0, 0, 0)) {
-        other.termOwed = false;
+      if (other.isOwed(Owed.TERM)
+          && hardState.isDurable()
+          && writer.appendAnswer(other, false, 0, 0, 0)) {
+        other.settle(Owed.TERM);
       }
     }
   }

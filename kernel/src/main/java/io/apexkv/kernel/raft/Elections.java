@@ -143,7 +143,9 @@ final class Elections {
     boolean votes = standing.role() == Role.CANDIDATE && hardState.isDurable();
     if (votes || standing.role() == Role.PRE_CANDIDATE || takeover.asksForPreVotes(nowNanos)) {
       for (Replica voter : replicas.others()) {
-        voter.isUnasked = voter.isUnasked && !ask(writer, voter);
+        if (count.isUnasked(voter) && ask(writer, voter)) {
+          count.asked(voter);
+        }
       }
     }
   }

@@ -98,7 +98,8 @@ public final class Group {
     leadership = new Leadership(config, replicas, hardState, log, time, standing, replication);
     heartbeats = new GroupHeartbeats(replicas, hardState, log, standing, room, receiver, readIndex);
     snapshots =
-        new GroupSnapshots(group, node, hardState, log, clock, standing, receiver, activity);
+        new GroupSnapshots(
+            group, node, hardState, log, clock, standing, receiver, heartbeats, activity);
     writer = new GroupWriter(node, group, replicas, hardState, time);
     filling = new LogHoleFiller(group, node, replicas, log, clock);
     holeAnswers = new LogHoleResponder(group, node, replicas, log, writer);
@@ -417,7 +418,7 @@ public final class Group {
   void onConnection(Replica other) {
     if (!standing.isLeader()) {
       elections.askAgain(other);
-    } else if (other.isMember) {
+    } else if (other.isMember()) {
       other.progress.restart();
     }
     activity.happened();
@@ -498,10 +499,12 @@ public final class Group {
       return;
     }
     if (standing.follow(nowNanos, from, term) && heartbeats.diskLevel() != RoomLevel.ENOUGH) {
-      from.heartbeatOwed = true; // a new leader takes values until it knows
+      heartbeats.oweAnswer(from); // a new leader takes values until it knows
     }
     standing.doubt().heard(commit);
-    from.heartbeatOwed |= hearsRound(nowNanos, readRound); // reads need not wait for the disk
+    if (hearsRound(nowNanos, readRound)) {
+      heartbeats.oweAnswer(from); // reads need not wait for the disk
+    }
     if (receiver.append(previousIndex, previousTerm, commit, readRound, count, buffer, offset)) {
       clock.follow(nowNanos, log.lastLogTimeMillis());
     }
@@ -509,13 +512,29 @@ public final class Group {
   }
 
   void onHeartbeat(long nowNanos, Replica from, long term, long commit, long readRound) {
-    from.heartbeatOwed = true;
+    boolean isNews =
+        !follows(from, term) || commit > log.commitIndex() || readRound > receiver.readRound();
+    heartbeats.oweAnswer(from);
+    activity.owesAnswer();
     if (term >= hardState.term()) {
       standing.follow(nowNanos, from, term);
       hearsRound(nowNanos, readRound);
       receiver.heartbeat(commit, readRound);
     }
-    stepped();
+    endRow(nowNanos, from, isNews, commit, readRound);
+  }
+
+  private boolean follows(Replica leader, long term) {
+    return leader == standing.leader() && term == hardState.term();
+  }
+
+  /** Ends the step for a heartbeat or its answer. A group at {@link Rest} needs no visit for it. */
+  private void endRow(long nowNanos, Replica from, boolean isNews, long commit, long readRound) {
+    if (isNews || !rest.rests()) {
+      stepped();
+    } else {
+      rest.postpone(nowNanos, from, commit, readRound);
+    }
   }
 
   /** Whether the leader's round of reads is new. Then it gets the promise that it asks for. */
@@ -528,13 +547,14 @@ public final class Group {
   }
 
   /** A heartbeat that is for no replica here. It only tells this node where requests must go. */
-  void onLeaderSeen(long nowNanos, Replica from, long term) {
+  void onLeaderSeen(long nowNanos, Replica from, long meantReplica, long term) {
+    boolean isNews = !follows(from, term) || meantReplica != replicas.self().id();
     if (term >= hardState.term()) {
       standing.follow(nowNanos, from, term);
     } else {
-      from.heartbeatOwed = true; // else this node would never follow a leader of the group again
+      heartbeats.oweAnswer(from); // else this node would never follow a leader of the group again
     }
-    stepped();
+    endRow(nowNanos, from, isNews, 0, 0);
   }
 
   // What a leader hears from followers.
@@ -570,13 +590,12 @@ public final class Group {
       int memoryLevel,
       int diskLevel,
       boolean canTakeOver) {
+    boolean isNews = true;
     if (isAnswerToLeader(nowNanos, from, term)) {
-      readIndex.answered(from, readRound);
-      from.memoryLevel = memoryLevel;
-      from.diskLevel = diskLevel;
-      from.canTakeOver = canTakeOver;
+      isNews = readIndex.answered(from, readRound);
+      isNews |= from.health.reported(memoryLevel, diskLevel, canTakeOver);
     }
-    stepped();
+    endRow(nowNanos, from, isNews, 0, readRound);
   }
 
   /** A node is in a term, which may be a later one. It need not have a replica. */
@@ -590,10 +609,10 @@ public final class Group {
   /** Whether a follower's answer is for this leader in this term; a later term deposes it. */
   private boolean isAnswerToLeader(long nowNanos, Replica from, long term) {
     onTerm(nowNanos, term);
-    if (!standing.isLeader() || term != hardState.term() || !from.isMember) {
+    if (!standing.isLeader() || term != hardState.term() || !from.isMember()) {
       return false;
     }
-    replication.heard(nowNanos, from);
+    from.health.heard(nowNanos);
     return true;
   }
 
@@ -685,7 +704,7 @@ public final class Group {
   void sendAppends(long nowNanos) {
     if (standing.isLeader()) {
       readIndex.beginRound(nowNanos);
-      replication.send(nowNanos, hardState.term(), readIndex.sentRound(), writer);
+      replication.send(nowNanos, readIndex.sentRound(), writer);
       transfer.send(nowNanos, writer);
     }
   }

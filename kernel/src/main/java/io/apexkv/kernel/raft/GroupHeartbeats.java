@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.raft.log.RaftLog;
 
 /**
@@ -52,11 +53,11 @@ final class GroupHeartbeats {
     return standing.isLeader()
         && readIndex.needsAnswers()
         && readIndex.asked().has(follower)
-        && follower.progress.sentRound() < readIndex.sentRound();
+        && follower.rounds.lastSent() < readIndex.sentRound();
   }
 
   void sent(Replica follower) {
-    follower.progress.sentHeartbeat(readIndex.sentRound());
+    follower.rounds.sent(readIndex.sentRound());
   }
 
   // As a follower.
@@ -65,13 +66,21 @@ final class GroupHeartbeats {
   void oweLeaderAnAnswer() {
     Replica leader = standing.leader();
     if (leader != null && leader != replicas.self() && !replicas.isVacant()) {
-      leader.heartbeatOwed = true;
+      oweAnswer(leader);
     }
+  }
+
+  void oweAnswer(Replica sender) {
+    sender.owe(Owed.HEARTBEAT_ANSWER);
+  }
+
+  void answered(Replica sender) {
+    sender.settle(Owed.HEARTBEAT_ANSWER);
   }
 
   /** Whether an answer is due. Nobody hears of a term that a crash might take. */
   boolean owesAnswer(Replica sender) {
-    return hardState.isDurable() && sender.heartbeatOwed;
+    return hardState.isDurable() && sender.isOwed(Owed.HEARTBEAT_ANSWER);
   }
 
   /** Whether an answer is due to a server that is connected. */
@@ -82,11 +91,6 @@ final class GroupHeartbeats {
       }
     }
     return false;
-  }
-
-  /** The latest round that the leader has announced. */
-  long heardRound() {
-    return receiver.readRound();
   }
 
   /** The round that an answer echoes: the leader's own, nothing to anybody else. */

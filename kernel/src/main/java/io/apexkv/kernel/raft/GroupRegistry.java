@@ -47,13 +47,8 @@ final class GroupRegistry {
   /** The group with an id, or null if there is none. */
   @Nullable
   Group find(long id) {
-    int place = placeOf(id);
+    int place = (int) places.get(id);
     return place < 0 ? null : byPlace[place];
-  }
-
-  /** The place of the group with an id, or -1. */
-  int placeOf(long id) {
-    return (int) places.get(id);
   }
 
   /** The group at a place, where there is one. */

@@ -32,6 +32,7 @@ final class GroupSnapshots {
       LogClock clock,
       Standing standing,
       AppendReceiver receiver,
+      GroupHeartbeats heartbeats,
       Activity activity) {
     this.group = group;
     this.hardState = hardState;
@@ -42,7 +43,7 @@ final class GroupSnapshots {
     transfer = node.transfer();
     listener = node.listener();
     this.activity = activity;
-    loss = new StateLoss(hardState, log, standing, receiver, activity);
+    loss = new StateLoss(hardState, log, standing, receiver, heartbeats, activity);
   }
 
   StateLoss loss() {

@@ -69,7 +69,7 @@ public final class Groups implements PeerReceiver {
       DiskRoom room,
       RaftListener listener) {
     EntryTail tail = new EntryTail(config.memory(), pools.tailBytes());
-    GroupSet answering = new GroupSet();
+
     node =
         new RaftNode(
             config,
@@ -81,8 +81,7 @@ public final class Groups implements PeerReceiver {
             room,
             listener,
             active,
-            answering,
-            new IdleHeartbeatCache(active, answering, timers),
+            new GroupSet(),
             new GroupSet(),
             timers,
             new NodeClock(),
@@ -273,7 +272,7 @@ public final class Groups implements PeerReceiver {
 
   /** The connection to a peer is gone. */
   public void peerDown(long nowNanos, int peer) {
-    node.resting().peerDown(peer);
+
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       Group group = groups.at(place);
@@ -365,7 +364,7 @@ public final class Groups implements PeerReceiver {
       long sinceNanos = nowNanos - SILENT_TIMEOUTS * node.config().timing().electionTimeoutNanos();
       for (Replica follower : group.replicas().followers()) {
         long index = follower.progress.assumedIndex();
-        boolean answers = outbox.isUp(follower.node()) && follower.heardNanos > sinceNanos;
+        boolean answers = outbox.isUp(follower.node()) && follower.health.heardNanos() > sinceNanos;
         if (answers && index + 1 >= group.log().firstIndex()) {
           lowest = Math.min(lowest, index);
         }

@@ -22,7 +22,7 @@ final class Heartbeats {
   private final GroupSet active;
   private final GroupSet answering;
   private final GroupSet led;
-  private final IdleHeartbeatCache resting;
+
   private final int node;
 
   private final long intervalNanos;
@@ -44,7 +44,7 @@ final class Heartbeats {
     active = node.active();
     answering = node.answering();
     led = node.led();
-    resting = node.resting();
+
     this.node = node.config().node();
 
     intervalNanos = node.config().timing().heartbeatNanos();
@@ -90,10 +90,7 @@ final class Heartbeats {
     for (int place = answering.first(); place >= 0; place = answering.next(place)) {
       Replica sender = owed(place, peer);
       if (sender != null) {
-        if (!resting.resend(peer, place, outbox.buffer(), row)) {
-          putAnswer(groups.at(place), sender, row);
-        }
-        sender.heartbeatOwed = false;
+        putAnswer(groups.at(place), sender, row);
         row += HeartbeatRow.BYTES;
       }
     }
@@ -102,6 +99,8 @@ final class Heartbeats {
   }
 
   private void putAnswer(Group group, Replica sender, int row) {
+    // A group rests only on a disk with free space, and a change of that ends its rest.
+    boolean isUnchanged = sender.lastRow.isRepeated() && group.rest().rests();
     HeartbeatRow.putAnswer(
         outbox.buffer(),
         row,
@@ -111,18 +110,17 @@ final class Heartbeats {
         group.view().term(),
         group.heartbeats().answeredRound(sender),
         group.heartbeats().memoryLevel(memoryIsShort),
-        group.heartbeats().diskLevel(),
+        isUnchanged ? RoomLevel.ENOUGH : group.heartbeats().diskLevel(),
         group.heartbeats().canTakeOver());
-    group.rest().said(sender.node(), outbox.buffer(), row);
+    group.heartbeats().answered(sender);
   }
 
   /** The replica on a peer to which a group owes an answer, or null. */
   private @Nullable Replica owed(int place, int peer) {
-    if (resting.follows(place)) {
-      Replica leader = resting.leaderOn(peer, place);
-      return leader != null && leader.heartbeatOwed ? leader : null;
-    }
     Group group = groups.at(place);
+    if (!active.contains(place) && group.leaderNode() != peer) {
+      return null; // it rests, and answers only its leader
+    }
     Replica sender = group.replicas().newestOn(peer);
     return sender != null && group.heartbeats().owesAnswer(sender) ? sender : null;
   }
@@ -180,9 +178,7 @@ final class Heartbeats {
       return false;
     }
     for (int place = led.first(); place >= 0; place = led.next(place)) {
-      if (!resting.resend(peer, place, outbox.buffer(), row)) {
-        put(groups.at(place), peer, row);
-      }
+      put(groups.at(place), peer, row);
       row += HeartbeatRow.BYTES;
     }
     outbox.end(rows * HeartbeatRow.BYTES);
@@ -207,7 +203,6 @@ final class Heartbeats {
           group.heartbeats().readRound());
       group.heartbeats().sent(follower);
     }
-    group.rest().said(peer, outbox.buffer(), row);
   }
 
   private int begin(int peer, int kind, int rows) {

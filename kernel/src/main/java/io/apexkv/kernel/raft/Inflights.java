@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 
 /**
@@ -51,5 +52,18 @@ final class Inflights {
     lastIndexes.clear();
     sizes.clear();
     bytes = 0;
+  }
+
+  /** Checks the byte count, and that the messages lie in order between the two indexes. */
+  void audit(long matchIndex, long nextIndex) {
+    long sum = 0;
+    long last = matchIndex;
+    for (int i = 0; i < sizes.size(); i++) {
+      Check.that(lastIndexes.get(i) > last, "appends in flight ascend from the match", last);
+      last = lastIndexes.get(i);
+      sum += sizes.get(i);
+    }
+    Check.that(last < nextIndex, "the next entry to send is behind those in flight", last);
+    Check.that(sum == bytes, "the bytes in flight add up", bytes);
   }
 }

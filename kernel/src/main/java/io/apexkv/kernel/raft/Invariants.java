@@ -59,10 +59,7 @@ final class Invariants {
   /** What a leader knows of a follower is within its own log. */
   static void matches(Replica follower, RaftLog log) {
     Progress progress = follower.progress;
-    Check.that(
-        follower.heldIndex <= progress.matchIndex(),
-        "only acknowledgements of this term and boot count for a commit",
-        follower.heldIndex);
+
     Check.that(
         progress.matchIndex() <= log.lastIndex(),
         "what matches is in the leader's log",

@@ -108,13 +108,13 @@ public final class LaggingPeers {
   private void sample(long nowNanos, Group group, Replica follower) {
     RaftLog log = group.log();
     long index = follower.progress.assumedIndex();
-    long before = follower.lookedIndex;
+
     boolean needsSnapshot = index + 1 < log.firstIndex();
-    follower.lookedIndex = needsSnapshot ? 0 : follower.progress.matchIndex();
+    long takenEntries = follower.progress.sample(needsSnapshot);
     if (!outbox.isUp(follower.node())
-        || nowNanos - follower.heardNanos >= sampleNanos
-        || follower.diskLevel != RoomLevel.ENOUGH
-        || follower.memoryLevel == RoomLevel.NONE
+        || nowNanos - follower.health.heardNanos() >= sampleNanos
+        || follower.health.diskLevel() != RoomLevel.ENOUGH
+        || follower.health.memoryLevel() == RoomLevel.NONE
         || index >= log.commitIndex()) {
       return;
     }
@@ -125,7 +125,7 @@ public final class LaggingPeers {
     lag.isEligible = true;
     lag.needsSnapshot |= needsSnapshot;
     lag.gapBytes = Math.max(lag.gapBytes, gapBytes);
-    lag.takenEntries += before == 0 ? 0 : Math.max(0, follower.lookedIndex - before);
+    lag.takenEntries += takenEntries;
   }
 
   /** If a full disk lets the log retain nothing, the configured retention is the lag threshold. */

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 
@@ -8,16 +9,37 @@ import io.apexkv.kernel.base.TimerQueue;
  * A leader hands its group over to a follower (thesis, 3.10): because a client asks or the map
  * wants it, because its node stops, or because it is {@linkplain Reluctance reluctant}.
  *
- * <ol>
- *   <li>New requests wait. The leader answers those that it has accepted, and the target gets the
- *       whole log.
- *   <li>The leader sends TRANSFER, and the target campaigns ({@link Takeover}).
- * </ol>
+ * <pre>
+ * from              event                                                  to
+ * IDLE              the leader has a reason and a successor                CATCHING_UP
+ * CATCHING_UP       it has answered all, and the target has the whole log  SENT
+ * SENT              the target asks for its pre-vote ({@link Takeover})    AGREED
+ * any               the next leader is known, or a timeout                 IDLE
+ * </pre>
  *
  * <p>The hand-over ends when the next leader is known. If a step takes too long, it has failed, and
  * the leader goes on. Safety never depends on it: the target needs ordinary votes.
  */
 public final class LeadershipTransfer {
+
+  private enum State {
+    IDLE,
+    /** New requests wait, from here on. */
+    CATCHING_UP,
+    /** TRANSFER is sent. */
+    SENT,
+    /** The leader has given up its lease, and waits for the target's campaign. */
+    AGREED;
+
+    boolean mayBecome(State next) {
+      return switch (next) {
+        case IDLE -> true;
+        case CATCHING_UP -> this == IDLE;
+        case SENT -> this == CATCHING_UP;
+        case AGREED -> this == SENT;
+      };
+    }
+  }
 
   /**
    * Election timeouts after an election or a failure in which clients get no hand-over. So a client
@@ -40,12 +62,13 @@ public final class LeadershipTransfer {
   /** The target that a client or the map has asked for in this batch. */
   private @Nullable Replica asked;
 
-  /** The target of the hand-over that is under way. */
+  private State state = State.IDLE;
+
+  /** Null exactly in IDLE. */
   private @Nullable Replica target;
 
   private boolean holdsRequests;
-  private boolean isSent;
-  private boolean hasAgreed;
+
   private long failsAtNanos;
   private long failedNanos = Long.MIN_VALUE;
 
@@ -100,7 +123,7 @@ public final class LeadershipTransfer {
     if (wanted == null && node != 0) {
       return "MALFORMED: node " + node + " has no replica of group " + view.group();
     }
-    if (wanted != null && !wanted.isVoter) {
+    if (wanted != null && !wanted.isVoter()) {
       return "BUSY: node " + node + " has no vote in group " + view.group() + " now";
     }
     if (successors.isAnyDiskFull()) {
@@ -112,7 +135,7 @@ public final class LeadershipTransfer {
     if (!successors.isReady(nowNanos, wanted)) {
       return "BUSY: node " + node + " does not answer, or cannot lead now";
     }
-    if (wanted.memoryLevel != RoomLevel.ENOUGH) {
+    if (wanted.health.memoryLevel() != RoomLevel.ENOUGH) {
       return "BUSY: node " + wanted.node() + " is short of memory, and would refuse values";
     }
     if (!successors.isClose(wanted)) {
@@ -150,14 +173,15 @@ public final class LeadershipTransfer {
       Replica best = successors.best(nowNanos, standing.reluctance().betterBelow());
       boolean hasRested = nowNanos >= failedNanos + OWN_REST_TIMEOUTS * timeoutNanos;
       target =
-          hasRested || (best != null && best.takeoverFailedNanos < leavesSinceNanos) ? best : null;
+          hasRested || (best != null && best.health.takeoverFailedNanos() < leavesSinceNanos)
+              ? best
+              : null;
     }
     if (target != null) {
       listener.trace(Trace.HANDS_OVER, view.group(), view.term(), target.node());
       // With too few working disks in sight it will probably fail, so reads must not wait for it.
       holdsRequests = !standing.reluctance().diskHangs() || successors.areMajority(nowNanos);
-      isSent = false;
-      hasAgreed = false;
+      moveTo(State.CATCHING_UP);
       failsAtNanos = nowNanos + timeoutNanos;
     }
   }
@@ -177,8 +201,10 @@ public final class LeadershipTransfer {
     }
     if (!successors.isReady(nowNanos, to)) {
       failsAtNanos = nowNanos;
-    } else if (!isSent && (isFinished(to) || cannotFinish(nowNanos)) && writer.transfer(to)) {
-      isSent = true;
+    } else if (state == State.CATCHING_UP
+        && (isFinished(to) || cannotFinish(nowNanos))
+        && writer.transfer(to)) {
+      moveTo(State.SENT);
       failsAtNanos = nowNanos + timeoutNanos;
     }
   }
@@ -200,9 +226,9 @@ public final class LeadershipTransfer {
    * the vote of that replica: a write that it accepted in between would make the campaign fail.
    */
   boolean agrees(long nowNanos, Replica candidate) {
-    boolean agrees = isSent && candidate == target;
-    if (agrees && !hasAgreed) {
-      hasAgreed = true;
+    boolean agrees = candidate == target && state != State.CATCHING_UP;
+    if (agrees && state == State.SENT) {
+      moveTo(State.AGREED);
       readIndex.lease().giveUp();
       failsAtNanos = nowNanos + 2 * timeoutNanos;
     }
@@ -228,7 +254,7 @@ public final class LeadershipTransfer {
     if (to != null && nowNanos >= failsAtNanos) {
       listener.trace(Trace.HAND_OVER_FAILED, view.group(), view.term(), to.node());
       failedNanos = nowNanos;
-      to.takeoverFailedNanos = nowNanos;
+      to.health.takeoverFailed(nowNanos);
       end();
       consider(nowNanos);
     }
@@ -238,5 +264,11 @@ public final class LeadershipTransfer {
   void end() {
     asked = null;
     target = null;
+    moveTo(State.IDLE);
+  }
+
+  private void moveTo(State next) {
+    Check.that(state.mayBecome(next), "a leadership transfer follows its table", next.ordinal());
+    state = next;
   }
 }

@@ -30,7 +30,7 @@ record LiveGroupView(
 
   @Override
   public boolean isVoter() {
-    return replicas.self().isVoter;
+    return replicas.self().isVoter();
   }
 
   @Override

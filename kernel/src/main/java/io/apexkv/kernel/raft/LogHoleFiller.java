@@ -3,6 +3,7 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.raft.log.LogSink;
 import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.raft.log.RaftLogHoles;
@@ -61,10 +62,12 @@ final class LogHoleFiller {
       askAtNanos = nowNanos + electionTimeoutNanos / 2;
     }
     for (Replica other : replicas.others()) {
-      other.wantOwed =
-          fill == null
-              && (isDue || other.wantOwed)
-              && !writer.wantEntries(other, holes.first(), log.termAt(holes.first()));
+      boolean asks = fill == null && (isDue || other.isOwed(Owed.HOLE_REQUEST));
+      if (asks && !writer.wantEntries(other, holes.first(), log.termAt(holes.first()))) {
+        other.owe(Owed.HOLE_REQUEST);
+      } else {
+        other.settle(Owed.HOLE_REQUEST);
+      }
     }
   }
 

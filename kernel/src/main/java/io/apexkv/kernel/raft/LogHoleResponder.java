@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.raft.log.LogReads;
 import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -33,8 +34,8 @@ final class LogHoleResponder {
         && log.termAt(index) == term
         && index <= log.durableIndex()
         && !log.holes().has(index)
-        && !from.isReadingWanted) {
-      from.isReadingWanted = true;
+        && !from.isOwed(Owed.HOLE_ENTRIES)) {
+      from.owe(Owed.HOLE_ENTRIES);
       reads.readWanted(group, index, appendBytes, from.node());
     }
   }
@@ -45,7 +46,7 @@ final class LogHoleResponder {
     if (to == null) {
       return;
     }
-    to.isReadingWanted = false;
+    to.settle(Owed.HOLE_ENTRIES);
     int taken = 0;
     int bytes = 0;
     while (taken < count

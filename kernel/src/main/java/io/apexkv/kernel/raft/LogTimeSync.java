@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.raft.ClockReading.Trust;
 import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.VoteAnswer;
@@ -180,9 +181,7 @@ public final class LogTimeSync {
   private void forgetAnswers() {
     hasAnswers = false;
     for (Replica other : replicas.others()) {
-      other.hasAnswered = false;
-      other.isCounted = false;
-      other.readingMillis = 0;
+      other.reading.clear();
     }
   }
 
@@ -204,15 +203,13 @@ public final class LogTimeSync {
     hasAnswers = true;
     long readingTerm = VoteAnswer.readingTerm(buffer, body, bodyBytes);
     long toldMillis = VoteAnswer.toldMillis(buffer, body, bodyBytes);
-    note(nowNanos, voter, readingTerm, VoteAnswer.readingMillis(buffer, body, bodyBytes));
-    voter.isCounted = toldMillis > 0 && isCurrent(readingTerm, toldMillis);
+    boolean isCounted = toldMillis > 0 && isCurrent(readingTerm, toldMillis);
+    Trust trust = isCounted ? Trust.COUNTED : trustOfUncounted(readingTerm);
+    voter.reading.set(nowNanos, trust, VoteAnswer.readingMillis(buffer, body, bodyBytes));
   }
 
-  private void note(long nowNanos, Replica voter, long readingTerm, long readingMillis) {
-    voter.hasAnswered = true;
-    voter.isOutdated = readingTerm < log.lastTerm();
-    voter.readingMillis = Math.min(readingMillis, LogClock.LATEST_MILLIS);
-    voter.readingNanos = nowNanos;
+  private Trust trustOfUncounted(long readingTerm) {
+    return readingTerm < log.lastTerm() ? Trust.OUTDATED : Trust.CURRENT;
   }
 
   /**
@@ -230,13 +227,13 @@ public final class LogTimeSync {
   boolean waitsForReadings(long nowNanos) {
     if (!isOn()
         || latestCountedMillis(nowNanos) > 0
-        || replicas.voters().isAll(voter -> voter.hasAnswered)) {
+        || replicas.voters().isAll(voter -> voter.reading.trust() != Trust.NONE)) {
       return false;
     }
     long agreedMillis = agreedMillis(nowNanos);
     if (replicas
         .voters()
-        .isAll(voter -> readingOf(voter, nowNanos) <= agreedMillis + AGREE_MILLIS)) {
+        .isAll(voter -> voter.reading.millis(nowNanos) <= agreedMillis + AGREE_MILLIS)) {
       return false;
     }
     waitsUntilNanos = Math.min(waitsUntilNanos, nowNanos + waitNanos);
@@ -261,11 +258,11 @@ public final class LogTimeSync {
   /** The latest counted reading, or 0. Refreshes this replica's own reading first. */
   private long latestCountedMillis(long nowNanos) {
     Replica self = replicas.self();
-    note(nowNanos, self, readingTerm(), readingMillis(nowNanos));
-    long latestMillis = isCurrent(term, millis) ? self.readingMillis : 0;
+    self.reading.set(nowNanos, trustOfUncounted(readingTerm()), readingMillis(nowNanos));
+    long latestMillis = isCurrent(term, millis) ? self.reading.millis(nowNanos) : 0;
     for (Replica other : replicas.others()) {
-      if (other.isCounted && nowNanos - other.readingNanos <= waitNanos) {
-        latestMillis = Math.max(latestMillis, readingOf(other, nowNanos));
+      if (other.reading.trust() == Trust.COUNTED && other.reading.ageNanos(nowNanos) <= waitNanos) {
+        latestMillis = Math.max(latestMillis, other.reading.millis(nowNanos));
       }
     }
     return latestMillis;
@@ -281,8 +278,8 @@ public final class LogTimeSync {
    * make a majority, so it counts only as far as all newer readings have reached.
    */
   private long supportOf(Replica voter, long nowNanos) {
-    long supportMillis = readingOf(voter, nowNanos);
-    if (voter.isOutdated) {
+    long supportMillis = voter.reading.millis(nowNanos);
+    if (voter.reading.trust() == Trust.OUTDATED) {
       supportMillis = Math.min(supportMillis, boundBy(replicas.self(), nowNanos));
       for (Replica other : replicas.followers()) {
         supportMillis = Math.min(supportMillis, boundBy(other, nowNanos));
@@ -292,13 +289,9 @@ public final class LogTimeSync {
   }
 
   private static long boundBy(Replica voter, long nowNanos) {
-    long readingMillis = readingOf(voter, nowNanos);
-    return voter.isOutdated || readingMillis == 0 ? Long.MAX_VALUE : readingMillis;
-  }
-
-  private static long readingOf(Replica voter, long nowNanos) {
-    return voter.readingMillis == 0
-        ? 0
-        : extrapolate(voter.readingMillis, voter.readingNanos, nowNanos);
+    long readingMillis = voter.reading.millis(nowNanos);
+    return voter.reading.trust() == Trust.OUTDATED || readingMillis == 0
+        ? Long.MAX_VALUE
+        : readingMillis;
   }
 }

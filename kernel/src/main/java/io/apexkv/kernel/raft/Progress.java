@@ -1,6 +1,6 @@
 package io.apexkv.kernel.raft;
 
-import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
 
@@ -8,11 +8,12 @@ import io.apexkv.kernel.base.TimerQueue;
  * What a leader knows of one follower's log, and what it has under way to it (etcd's tracker).
  *
  * <pre>
- * PROBING      one message at a time, until an answer tells where the logs match: an append, or the
- *              offer of a snapshot if the next entries are gone
- *              accepted -> REPLICATING; refused -> PROBING from the hint
- * REPLICATING  messages follow each other without waiting, within a window
- *              refused, no answer in time, or a new connection -> PROBING
+ * from                  event                                           to
+ * PROBE                 an append is sent                               PROBE_SENT
+ * PROBE, REPLICATE      the next entries are gone: offers a snapshot    SNAPSHOT
+ * REPLICATE             an append is sent                               REPLICATE
+ * any                   an answer accepts                               REPLICATE
+ * any                   a refusal, a timeout, a new connection or term  PROBE
  * </pre>
  *
  * <p>The window grows with what waits: as much may be under way as still waits to be sent, but the
@@ -23,12 +24,36 @@ import io.apexkv.kernel.base.TimerQueue;
  */
 final class Progress {
 
+  enum State {
+    /** It is unknown where the logs match. One append may be sent. */
+    PROBE,
+    /** That append awaits its answer. */
+    PROBE_SENT,
+    /** The offer of a snapshot awaits its answer, which comes when the snapshot has arrived. */
+    SNAPSHOT,
+    /** Appends follow each other without waiting, within a window. */
+    REPLICATE;
+
+    boolean mayBecome(State next) {
+      return switch (next) {
+        case PROBE, REPLICATE -> true;
+        case PROBE_SENT -> this == PROBE;
+        case SNAPSHOT -> this == PROBE || this == REPLICATE;
+      };
+    }
+  }
+
+  private static final long NO_READ = 0;
+
   private final long retryNanos;
   private final int usualWindowBytes;
   private final int largestWindowBytes;
   private final Inflights inflights;
 
-  private boolean probing;
+  private State state = State.PROBE;
+
+  /** The term of leadership that the fields below belong to. */
+  private long term;
 
   /**
    * The follower holds everything up to here. Goes back in a term only when the follower's server
@@ -37,40 +62,47 @@ final class Progress {
   private long matchIndex;
 
   /** The next entry to send; above {@code matchIndex}. */
-  private long nextIndex;
+  private long nextIndex = 1;
 
-  /** While probing: where the probe begins, to be sent again from there. */
-  private long probeIndex;
-
-  /** While probing: the probe is under way. */
-  private boolean probeSent;
+  /** Except in REPLICATE: where the probe begins, to be sent again from there. */
+  private long probeIndex = 1;
 
   /** When to give up waiting for an answer, if one is awaited. */
   private long retryAtNanos = TimerQueue.NONE;
 
-  /** A read of entries for this follower is under way; with the term that it was asked in. */
-  private boolean reading;
-
-  private long readingTerm;
+  /** The term in which a read of entries for this follower began, while it is in flight. */
+  private long readingTerm = NO_READ;
 
   /** What was read last and found no room to be sent, in bytes; 0 if it was sent. */
   private int readWaitsForBytes;
 
-  /** The latest round of reads that a message to this follower carried. */
-  private long sentRound;
+  /** The match index at the last sample of {@link LaggingPeers}; 0 if that is not known. */
+  private long sampledIndex;
 
-  Progress(long retryNanos, int usualWindowBytes, int largestWindowBytes, Knobs knobs) {
-    inflights = new Inflights(knobs);
-    this.retryNanos = retryNanos;
-    this.usualWindowBytes = usualWindowBytes;
-    this.largestWindowBytes = largestWindowBytes;
+  /** For an empty learner: the index that its first snapshot should cover; 0 if none is chosen. */
+  private long firstSnapshotIndex;
+
+  /** When the leader stops waiting for that snapshot to be saved and fetched. */
+  private long firstSnapshotUntilNanos;
+
+  Progress(Config config) {
+    inflights = new Inflights(config.knobs());
+    retryNanos = config.timing().electionTimeoutNanos() / 2;
+    usualWindowBytes = config.limits().appendWindowBytes();
+    largestWindowBytes = config.largestAppendWindowBytes();
   }
 
   /** A leader's term begins: nothing is known, so it probes from behind its last entry. */
-  void begin(long next) {
+  void begin(long leaderTerm, long next) {
+    term = leaderTerm;
     matchIndex = 0;
-    sentRound = 0;
+    sampledIndex = 0;
+    firstSnapshotIndex = 0;
     probe(next);
+  }
+
+  long term() {
+    return term;
   }
 
   long matchIndex() {
@@ -83,11 +115,7 @@ final class Progress {
 
   /** The follower has everything up to here, as far as its answers tell. */
   long assumedIndex() {
-    return probing ? probeIndex - 1 : matchIndex;
-  }
-
-  long sentRound() {
-    return sentRound;
+    return state == State.REPLICATE ? matchIndex : probeIndex - 1;
   }
 
   long retryAtNanos() {
@@ -106,15 +134,18 @@ final class Progress {
 
   /** Whether a message should go out, given how much of the leader's log waits for one. */
   boolean wantsAppend(long waitingBytes) {
-    return probing ? !probeSent : waitingBytes > 0 && roomBytes(waitingBytes) > 0;
+    return switch (state) {
+      case PROBE -> true;
+      case PROBE_SENT, SNAPSHOT -> false;
+      case REPLICATE -> waitingBytes > 0 && roomBytes(waitingBytes) > 0;
+    };
   }
 
   /**
    * A message with entries up to {@code last} was sent, or with none if that is before the next.
    */
-  void sent(long nowNanos, long last, long bytes, long round) {
-    sentRound = Math.max(sentRound, round);
-    probeSent |= probing;
+  void sent(long nowNanos, long last, long bytes) {
+    moveTo(state == State.REPLICATE ? State.REPLICATE : State.PROBE_SENT);
     if (last >= nextIndex) {
       inflights.sent(last, bytes);
       nextIndex = last + 1;
@@ -126,26 +157,19 @@ final class Progress {
 
   /** A snapshot was offered, since the next entries are gone; it is offered until it is there. */
   void offered(long nowNanos) {
-    if (!probing) {
-      probe(nextIndex);
-    }
-    probeSent = true;
+    moveTo(State.SNAPSHOT);
+    rewindTo(nextIndex);
     retryAtNanos = nowNanos + retryNanos;
   }
 
-  /** A heartbeat carried a round of reads. */
-  void sentHeartbeat(long round) {
-    sentRound = Math.max(sentRound, round);
-  }
-
-  /** An accepting answer; returns whether the match index moved. */
-  boolean accepted(long nowNanos, long index) {
+  /** An accepting answer. */
+  void accepted(long nowNanos, long index) {
     if (index < matchIndex) {
-      return false; // late or repeated
+      return; // late or repeated
     }
     boolean moved = index > matchIndex;
     matchIndex = index;
-    probing = false;
+    moveTo(State.REPLICATE);
     nextIndex = Math.max(nextIndex, index + 1);
     inflights.arrived(index);
     if (inflights.isEmpty()) {
@@ -153,7 +177,6 @@ final class Progress {
     } else if (moved) {
       retryAtNanos = nowNanos + retryNanos;
     }
-    return moved;
   }
 
   /**
@@ -164,7 +187,7 @@ final class Progress {
    * @return whether it fell back
    */
   boolean refused(long hinted) {
-    long probed = probing ? probeIndex : nextIndex;
+    long probed = state == State.REPLICATE ? nextIndex : probeIndex;
     if (hinted <= matchIndex || hinted >= probed) {
       return false;
     }
@@ -196,7 +219,7 @@ final class Progress {
    */
   boolean wantsRead(int messageBytes, int sendBytes) {
     long windowBytes = windowBytes(Long.MAX_VALUE);
-    return !reading
+    return readingTerm == NO_READ
         && inflights.roomBytes(windowBytes) >= Math.max(messageBytes, windowBytes / 2)
         && sendBytes > 0
         && sendBytes >= readWaitsForBytes;
@@ -205,7 +228,9 @@ final class Progress {
   /** Bytes to read for this follower at most: what it can be sent, and of a probe one message. */
   long readBytes(int messageBytes) {
     long windowBytes = windowBytes(Long.MAX_VALUE);
-    return probing ? messageBytes : Math.min(windowBytes, inflights.roomBytes(windowBytes));
+    return state != State.REPLICATE
+        ? messageBytes
+        : Math.min(windowBytes, inflights.roomBytes(windowBytes));
   }
 
   /** Bytes that were read and found no room; 0 if none. */
@@ -218,8 +243,8 @@ final class Progress {
     readWaitsForBytes = bytes;
   }
 
-  void beganReading(long term) {
-    reading = true;
+  void beganReading() {
+
     readingTerm = term;
   }
 
@@ -227,16 +252,60 @@ final class Progress {
    * The read ended; whether its entries are still of use. They are not if this replica stopped
    * leading since: the log may have changed behind its back.
    */
-  boolean endedReading(long term, long firstIndex) {
-    reading = false;
+  boolean endedReading(long leaderTerm, long firstIndex) {
+    boolean isOfTerm = readingTerm != NO_READ && readingTerm == leaderTerm;
+    readingTerm = NO_READ;
     readWaitsForBytes = 0;
-    return readingTerm == term && nextIndex == firstIndex;
+    return isOfTerm && nextIndex == firstIndex;
+  }
+
+  /** Returns how many entries it has acknowledged since the last sample; 0 if that is unknown. */
+  long sample(boolean needsSnapshot) {
+    long before = sampledIndex;
+    sampledIndex = needsSnapshot ? 0 : matchIndex;
+    return before == 0 ? 0 : Math.max(0, sampledIndex - before);
+  }
+
+  void awaitFirstSnapshot(long index, long untilNanos) {
+    firstSnapshotIndex = index;
+    firstSnapshotUntilNanos = untilNanos;
+  }
+
+  long firstSnapshotIndex() {
+    return firstSnapshotIndex;
+  }
+
+  boolean awaitsFirstSnapshot(long nowNanos) {
+    return firstSnapshotIndex > 0 && nowNanos < firstSnapshotUntilNanos;
+  }
+
+  /** Checks the fields against the state, and the window against its messages. */
+  void audit() {
+    inflights.audit(matchIndex, nextIndex);
+    boolean awaitsAnswer = state == State.REPLICATE ? !inflights.isEmpty() : state != State.PROBE;
+    Check.that(
+        awaitsAnswer == (retryAtNanos != TimerQueue.NONE),
+        "a retry is due exactly while an answer is awaited");
+    Check.that(
+        state == State.REPLICATE || (matchIndex < probeIndex && probeIndex <= nextIndex),
+        "a probe begins behind the match",
+        probeIndex);
+  }
+
+  private void moveTo(State next) {
+    Check.that(state.mayBecome(next), "progress follows its table", next.ordinal());
+    state = next;
   }
 
   private void probe(long next) {
+    moveTo(State.PROBE);
+    rewindTo(next);
+  }
+
+  /** Gives up what is under way. */
+  private void rewindTo(long next) {
     Check.that(next > matchIndex, "what matches is not sent again", next);
-    probing = true;
-    probeSent = false;
+
     probeIndex = next;
     nextIndex = next;
     inflights.clear();

@@ -194,11 +194,8 @@ final class RaftMessages {
     }
     FrameError error = null;
     for (int row = body; row < body + bodyBytes; row += HeartbeatRow.BYTES) {
-      int place = groups.placeOf(HeartbeatRow.group(buffer, row));
-      if (place < 0 || !node.resting().receiveRepeated(nowNanos, peer, kind, place, buffer, row)) {
-        FrameError rowError = acceptRow(nowNanos, peer, kind, buffer, row);
-        error = rowError == null ? error : rowError;
-      }
+      FrameError rowError = acceptRow(nowNanos, peer, kind, buffer, row);
+      error = rowError == null ? error : rowError;
     }
     return error;
   }
@@ -210,11 +207,7 @@ final class RaftMessages {
     if (group == null) {
       return FrameError.GROUP;
     }
-    if (kind == PeerFrame.HEARTBEAT
-        ? group.rest().takesHeartbeat(nowNanos, peer, buffer, row)
-        : group.rest().takesAnswer(nowNanos, peer, buffer, row)) {
-      return null;
-    }
+
     long term = HeartbeatRow.term(buffer, row);
     if (!isPlausible(term, group)) {
       return FrameError.TERM;
@@ -234,7 +227,7 @@ final class RaftMessages {
       return FrameError.RECEIVER;
     }
     if (!isFor(group, receiver)) {
-      group.onLeaderSeen(nowNanos, sender, term);
+      group.onLeaderSeen(nowNanos, sender, receiver, term);
     } else if (kind == PeerFrame.HEARTBEAT) {
       group.onHeartbeat(
           nowNanos,

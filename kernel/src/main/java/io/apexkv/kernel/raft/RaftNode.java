@@ -19,7 +19,6 @@ import io.apexkv.kernel.raft.log.LogReads;
  * @param listener who hears of changed roles
  * @param active the groups that the next flush visits
  * @param answering the groups that owe an answer to a heartbeat, though they {@linkplain Rest rest}
- * @param resting the rows of heartbeats of such groups
  * @param led the groups that this node leads
  * @param timers by group: when it next needs time
  * @param clock what the groups know of time
@@ -36,7 +35,6 @@ record RaftNode(
     RaftListener listener,
     GroupSet active,
     GroupSet answering,
-    IdleHeartbeatCache resting,
     GroupSet led,
     TimerQueue timers,
     NodeClock clock,

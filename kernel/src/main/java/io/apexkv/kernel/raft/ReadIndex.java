@@ -106,12 +106,13 @@ final class ReadIndex {
     return sentRound;
   }
 
-  /** A voter answered a message of this round, in the current term. */
-  void answered(Replica voter, long round) {
-    if (round > voter.answeredRound && round <= sentRound) {
-      voter.answeredRound = round;
+  /** A voter answered a message of this round, in the current term. Returns whether it is new. */
+  boolean answered(Replica voter, long round) {
+    boolean isNew = round <= sentRound && voter.rounds.answered(round);
+    if (isNew) {
       confirm();
     }
+    return isNew;
   }
 
   /** Takes the next read whose fate is known; confirmed ones first, each kind in order. */
@@ -144,7 +145,7 @@ final class ReadIndex {
 
   /** Confirms the reads whose round a majority has answered; also after the voters have changed. */
   void confirm() {
-    replicas.self().answeredRound = sentRound;
+    replicas.self().rounds.answered(sentRound);
     long confirmedRound = answeredByMajority();
     lease.confirmed(confirmedRound);
     asked.confirmed(confirmedRound);
@@ -160,6 +161,6 @@ final class ReadIndex {
   }
 
   private long answeredByMajority() {
-    return replicas.voters().reachedByMajority(voter -> voter.answeredRound);
+    return replicas.voters().reachedByMajority(voter -> voter.rounds.lastAnswered());
   }
 }

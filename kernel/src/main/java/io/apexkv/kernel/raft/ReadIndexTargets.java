@@ -23,7 +23,7 @@ final class ReadIndexTargets {
   }
 
   boolean has(Replica follower) {
-    return asksAll || follower.hasConfirmed;
+    return asksAll || follower.rounds.isInLastQuorum();
   }
 
   /** A majority has answered this round. */
@@ -33,7 +33,7 @@ final class ReadIndexTargets {
       asksAll = false;
       lateAtNanos = TimerQueue.NONE;
       for (Replica follower : replicas.followers()) {
-        follower.hasConfirmed = follower.isVoter && follower.answeredRound >= round;
+        follower.rounds.confirmed(round, follower.isVoter());
       }
     }
   }

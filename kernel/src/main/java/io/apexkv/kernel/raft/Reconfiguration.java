@@ -95,9 +95,9 @@ public final class Reconfiguration {
       return null;
     }
     if (!successors.isReady(nowNanos, member) || !hasRoom(server) || successors.isAnyDiskFull()) {
-      member.unfitNanos = nowNanos;
+      member.health.foundUnfit(nowNanos);
     }
-    long sinceNanos = Math.max(member.unfitNanos, member.takeoverFailedNanos);
+    long sinceNanos = member.health.fitSinceNanos();
     boolean isFit =
         nowNanos - sinceNanos >= FIT_TIMEOUTS * node.config().timing().electionTimeoutNanos();
     return isFit && successors.isClose(member) ? member : null;
@@ -129,13 +129,13 @@ public final class Reconfiguration {
   public boolean hasRoom(int server) {
     Replica member = replicas.onNode(server);
     return member != null
-        && member.memoryLevel == RoomLevel.ENOUGH
-        && member.diskLevel == RoomLevel.ENOUGH;
+        && member.health.memoryLevel() == RoomLevel.ENOUGH
+        && member.health.diskLevel() == RoomLevel.ENOUGH;
   }
 
   /** For how long this leader has not heard that member; 0 if there is none. */
   public long silentNanos(long nowNanos, int server) {
     Replica member = replicas.onNode(server);
-    return member == null ? 0 : nowNanos - member.heardNanos;
+    return member == null ? 0 : nowNanos - member.health.heardNanos();
   }
 }

@@ -1,142 +1,73 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.wire.Ballot;
 
 /**
- * One replica of a group, as this one sees it: who it is, what is known of it, and what is owed to
- * it. Each section of fields belongs to the parts of this package that it names.
+ * One replica of a group, as this one sees it: who it is, what is known of it, and which messages
+ * are owed to it.
+ *
+ * <p>Each part has private state, so only the class of its type can change it. A part with states
+ * lists and checks their transitions.
  */
 final class Replica {
 
+  /** Its place in the newest configuration. A truncation of the log can undo any change. */
+  enum Membership {
+    /** Not in the configuration. It is answered, but gets no entries and counts for nothing. */
+    STRANGER,
+    /** A learner; or a voter that leaves, and counts only in the old half of a joint quorum. */
+    NON_VOTER,
+    VOTER
+  }
+
+  /**
+   * A message that a flush sends when the connection has room. It is written from the state of that
+   * moment, so to owe it twice is to owe it once. Only the named class owes and settles each.
+   */
+  enum Owed {
+    /** {@link VoteCount}: the question of the current campaign. */
+    VOTE_REQUEST,
+    /** {@link VoteAnswers}. */
+    PRE_VOTE_ANSWER,
+    /** {@link VoteAnswers}, once term and vote are durable. */
+    VOTE_ANSWER,
+    /** {@link GroupHeartbeats}, once the term is durable. */
+    HEARTBEAT_ANSWER,
+    /** {@link AppendReceiver}: tells a stale leader the current term, once that is durable. */
+    TERM,
+    /** {@link Replication}: a snapshot in the place of entries that it has no space for. */
+    SNAPSHOT_OFFER,
+    /** {@link LogHoleFiller}: asks for this replica's first hole. */
+    HOLE_REQUEST,
+    /** {@link LogHoleResponder}: entries for its hole, once the disk has read them. */
+    HOLE_ENTRIES
+  }
+
+  // While this replica leads.
+  final Progress progress;
+  final FollowerHealth health = new FollowerHealth();
+
+  // In any role.
+  final ReadRounds rounds = new ReadRounds();
+  final VoteCount.Vote vote = new VoteCount.Vote();
+  final VoteAnswers.Questions questions = new VoteAnswers.Questions();
+  final ClockReading reading = new ClockReading();
+  final Rest.LastRow lastRow = new Rest.LastRow();
+
   private final long id;
   private final int node;
+  private Membership membership = Membership.STRANGER;
 
-  // By the newest configuration: Replicas.
-
-  /** Whether it is in the configuration. If not, it is a <em>stranger</em> that asked something. */
-  boolean isMember;
-
-  /** Whether it votes from now on. */
-  boolean isVoter;
-
-  // While this replica leads: Replication and ReadIndex.
-
-  /** The term in which this replica last began to send it entries. */
-  long ledInTerm;
-
-  /** What it has of the log, and what is under way to it. */
-  final Progress progress;
+  /** One bit for each {@link Owed}. */
+  private int owed;
 
   /** Which start of its server is connected, or was last; 0 if none was. */
   private long bootId;
 
-  /** The last index that it holds: see {@code RaftLog.heldIndex}. */
-  long heldIndex;
-
-  /** What it had at the last look of {@link LaggingPeers}; 0 if that is not known. */
-  long lookedIndex;
-
-  /** When it last answered in this term. */
-  long heardNanos;
-
-  /** The latest round of reads that it has answered. */
-  long answeredRound;
-
-  /** Whether its answer was among those that confirmed the last round: {@link ReadIndexTargets}. */
-  boolean hasConfirmed;
-
-  /** What it said last of its memory for values: a {@link RoomLevel}. */
-  int memoryLevel;
-
-  /** The same of the disk under its log. */
-  int diskLevel;
-
-  /** Whether it has no disk or no memory for entries, and a snapshot could take their place. */
-  boolean isOfferOwed;
-
-  /** As an empty learner: the index that its first snapshot should cover; 0 if none is chosen. */
-  long snapshotIndex;
-
-  /** When the leader stops waiting for that snapshot to be saved and fetched. */
-  long snapshotUntilNanos;
-
-  /** Whether it said last, in this term, that the leader may hand over to it. */
-  boolean canTakeOver;
-
-  /** When it was last found unfit to lead; see {@link Reconfiguration}. */
-  long unfitNanos;
-
-  /** When a hand-over to it last failed in this term; {@link Long#MIN_VALUE} if none did. */
-  long takeoverFailedNanos;
-
-  // While this replica campaigns: VoteCount.
-
-  boolean isUnasked;
-  Ballot ballot = Ballot.REFUSED;
-
-  // What it has said last of log time, and when: LogTimeSync.
-
-  boolean hasAnswered;
-  long readingMillis;
-  long readingNanos;
-
-  /** Whether that reading is counted, and was told since this replica's last entry was made. */
-  boolean isCounted;
-
-  /** Whether it is from before the term of this replica's last entry. */
-  boolean isOutdated;
-
-  // For holes, here or there: LogHoleFiller and LogHoleResponder.
-
-  /** Whether it is to be asked for this replica's first hole. */
-  boolean wantOwed;
-
-  /** Whether entries are being read for a hole of its own. */
-  boolean isReadingWanted;
-
-  // What is owed to it: VoteAnswers, GroupHeartbeats and AppendReceiver.
-
-  /** Whether an answer to a pre-vote is owed; and which, to a question of which term. */
-  boolean preVoteOwed;
-
-  Ballot preVoteBallot = Ballot.REFUSED;
-  long preVoteAsked;
-
-  /** Whether an answer to a vote is owed, and to a question of which term. */
-  boolean voteOwed;
-
-  long voteAsked;
-
-  /** Whether an answer to a heartbeat, or to a new round of reads, is owed. */
-  boolean heartbeatOwed;
-
-  /** Whether it sent an append of an older term, and is to be told the newer one. */
-  boolean termOwed;
-
   Replica(long id, int node, Config config) {
     this.id = id;
     this.node = node;
-    progress =
-        new Progress(
-            config.timing().electionTimeoutNanos() / 2,
-            config.limits().appendWindowBytes(),
-            config.largestAppendWindowBytes(),
-            config.knobs());
-  }
-
-  /**
-   * Its server is connected. What it acknowledged before it was started again no longer counts,
-   * since a damaged disk may have lost it: else an entry could be committed that only the leader
-   * has.
-   */
-  void connected(long newBootId) {
-    if (newBootId != bootId) {
-      bootId = newBootId;
-      heldIndex = 0;
-      canTakeOver = false;
-      progress.forgetMatch();
-    }
+    progress = new Progress(config);
   }
 
   /** Its id, which no other replica ever has. */
@@ -147,5 +78,46 @@ final class Replica {
   /** The server that it is on. */
   int node() {
     return node;
+  }
+
+  boolean isMember() {
+    return membership != Membership.STRANGER;
+  }
+
+  /** Whether it votes from now on. */
+  boolean isVoter() {
+    return membership == Membership.VOTER;
+  }
+
+  /** For {@link Replicas} alone. */
+  void configure(Membership next) {
+
+    membership = next;
+  }
+
+  boolean isOwed(Owed message) {
+    return (owed & 1 << message.ordinal()) != 0;
+  }
+
+  void owe(Owed message) {
+    owed |= 1 << message.ordinal();
+  }
+
+  /** The message is sent, or no longer needed. */
+  void settle(Owed message) {
+    owed &= ~(1 << message.ordinal());
+  }
+
+  /**
+   * Its server is connected. What it acknowledged before it was started again no longer counts,
+   * since a damaged disk may have lost it: else an entry could be committed that only the leader
+   * has.
+   */
+  void connected(long newBootId) {
+    if (newBootId != bootId) {
+      bootId = newBootId;
+      health.restarted();
+      progress.forgetMatch();
+    }
   }
 }

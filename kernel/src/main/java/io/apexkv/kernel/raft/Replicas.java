@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.Replica.Membership;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
@@ -50,14 +51,13 @@ final class Replicas {
     List<Replica> all = new ArrayList<>();
     List<Replica> now = new ArrayList<>();
     List<Replica> before = new ArrayList<>();
-    leave(self);
+    self.configure(Membership.STRANGER);
     for (Replica other : others) {
-      leave(other);
+      other.configure(Membership.STRANGER);
     }
     for (Row row : configuration.rows()) {
       Replica member = findOrMake(row);
-      member.isMember = true;
-      member.isVoter = row.votes();
+      member.configure(row.votes() ? Membership.VOTER : Membership.NON_VOTER);
       all.add(member);
       if (row.votes()) {
         now.add(member);
@@ -68,18 +68,13 @@ final class Replicas {
     }
     members = all.toArray(NOBODY);
     voters = new VoterSet(now.toArray(NOBODY), before.toArray(NOBODY));
-    isAlone = self.isVoter && voters.isAll(voter -> voter == self);
+    isAlone = self.isVoter() && voters.isAll(voter -> voter == self);
     all.removeIf(member -> member.node() == self.node());
     followers = all.toArray(NOBODY);
-    if (leader != null && !leader.isMember && leader != self) {
+    if (leader != null && !leader.isMember() && leader != self) {
       all.add(leader);
     }
     others = all.toArray(NOBODY);
-  }
-
-  private static void leave(Replica replica) {
-    replica.isMember = false;
-    replica.isVoter = false;
   }
 
   private Replica findOrMake(Row row) {
@@ -108,7 +103,7 @@ final class Replicas {
 
   /** Whether this replica and another one are a majority by themselves. */
   boolean isMajorityWith(Replica other) {
-    return voters.isMajority(voter -> voter == self || voter == other);
+    return voters.isMajority(self, other);
   }
 
   /** The members on other nodes; not to be changed. */
@@ -182,7 +177,7 @@ final class Replicas {
       return null;
     }
     List<Replica> all = new ArrayList<>(List.of(others));
-    all.removeIf(other -> other.node() == node && !other.isMember);
+    all.removeIf(other -> other.node() == node && !other.isMember());
     Replica stranger = new Replica(id, node, config);
     all.add(stranger);
     others = all.toArray(NOBODY);

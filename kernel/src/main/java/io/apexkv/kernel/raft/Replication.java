@@ -3,6 +3,7 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.raft.log.LogReads;
 import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -33,6 +34,9 @@ final class Replication {
   /** A part of what a full disk keeps for deletions. */
   private final int mostLagBytes;
 
+  /** What each voter holds. It is a field, because a commit must not allocate. */
+  private final VoterSet.Measure heldIndex;
+
   Replication(long group, RaftNode node, Replicas replicas, RaftLog log) {
     this.group = group;
     this.replicas = replicas;
@@ -43,56 +47,43 @@ final class Replication {
     appendBytes = node.config().limits().appendBytes();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     mostLagBytes = node.config().limits().walSegmentBytes() / 16;
+    heldIndex = voter -> voter == replicas.self() ? log.heldIndex() : voter.progress.matchIndex();
   }
 
   /** Leadership begins, before the leader appends anything; or the leader has new followers. */
   void lead(long nowNanos, long term) {
     for (Replica follower : replicas.followers()) {
-      if (follower.ledInTerm == term) {
-        continue;
+      if (follower.progress.term() != term) {
+        follower.progress.begin(term, log.lastIndex() + 1);
+        follower.health.begin(nowNanos);
+        follower.rounds.beginTerm();
+        follower.settle(Owed.SNAPSHOT_OFFER);
       }
-      follower.ledInTerm = term;
-      follower.progress.begin(log.lastIndex() + 1);
-      follower.heldIndex = 0;
-      follower.lookedIndex = 0;
-      follower.snapshotIndex = 0;
-      follower.canTakeOver = false;
-      follower.isOfferOwed = false;
-      follower.unfitNanos = nowNanos;
-      follower.takeoverFailedNanos = Long.MIN_VALUE;
-      follower.diskLevel = RoomLevel.ENOUGH;
-      follower.memoryLevel = RoomLevel.ENOUGH;
-      follower.heardNanos = nowNanos; // an elected leader has just been heard by a majority
-      Invariants.matches(follower, log);
     }
   }
 
   /** The largest index that a majority holds: this replica counts like any other. */
   long reachedByMajority() {
-    replicas.self().heldIndex = log.heldIndex();
-    return replicas.voters().reachedByMajority(voter -> voter.heldIndex);
-  }
 
-  void heard(long nowNanos, Replica follower) {
-    follower.heardNanos = Math.max(follower.heardNanos, nowNanos);
+    return replicas.voters().reachedByMajority(heldIndex);
   }
 
   /** The node could neither ask nor listen for so long, so that time is no silence of others. */
   void missed(long nowNanos, long missedNanos) {
     for (Replica follower : replicas.followers()) {
-      follower.heardNanos = Math.min(nowNanos, follower.heardNanos + missedNanos);
+      follower.health.missed(nowNanos, missedNanos);
     }
   }
 
   /** When a majority was last heard, this replica included (CheckQuorum; thesis, 6.2). */
   long majorityHeardNanos(long nowNanos) {
-    replicas.self().heardNanos = nowNanos;
-    return replicas.voters().reachedByMajority(voter -> voter.heardNanos);
+    replicas.self().health.heard(nowNanos);
+    return replicas.voters().reachedByMajority(voter -> voter.health.heardNanos());
   }
 
   /** Whether a majority, as far as this leader was told, has less memory than enough. */
   boolean majorityIsShortOfMemory() {
-    return replicas.voters().isMajority(voter -> voter.memoryLevel != RoomLevel.ENOUGH);
+    return replicas.voters().isMajority(voter -> voter.health.memoryLevel() != RoomLevel.ENOUGH);
   }
 
   /**
@@ -102,21 +93,22 @@ final class Replication {
    * @param most a {@link RoomLevel}; disks beyond it are too full
    */
   List<Integer> fullDisks(long heardSinceNanos, int ownLevel, int most) {
-    replicas.self().diskLevel = ownLevel;
-    heard(heardSinceNanos, replicas.self());
+    replicas.self().health.reported(RoomLevel.ENOUGH, ownLevel, false);
+    replicas.self().health.heard(heardSinceNanos);
     // Each write asks, so these tests capture nothing: that would allocate.
     List<Integer> full =
         replicas.nodesWith(
             most == RoomLevel.ENOUGH
-                ? replica -> replica.diskLevel > RoomLevel.ENOUGH
-                : replica -> replica.diskLevel > RoomLevel.SHORT);
+                ? replica -> replica.health.diskLevel() > RoomLevel.ENOUGH
+                : replica -> replica.health.diskLevel() > RoomLevel.SHORT);
     if (ownLevel > most || full.isEmpty()) {
       return full;
     }
     boolean hasRoom =
         replicas
             .voters()
-            .isMajority(voter -> voter.diskLevel <= most && keepsUp(voter, heardSinceNanos));
+            .isMajority(
+                voter -> voter.health.diskLevel() <= most && keepsUp(voter, heardSinceNanos));
     return hasRoom ? List.of() : full;
   }
 
@@ -126,7 +118,7 @@ final class Replication {
    */
   private boolean keepsUp(Replica voter, long heardSinceNanos) {
     long match = voter.progress.matchIndex();
-    return voter.heardNanos >= heardSinceNanos
+    return voter.health.heardNanos() >= heardSinceNanos
         && (voter == replicas.self()
             || match >= log.commitIndex()
             || log.bytesFrom(match + 1) - log.uncommittedBytes() <= mostLagBytes);
@@ -134,8 +126,8 @@ final class Replication {
 
   /** A follower acknowledged everything up to an index. */
   void accepted(long nowNanos, Replica follower, long index) {
-    if (index <= log.lastIndex() && follower.progress.accepted(nowNanos, index)) {
-      follower.heldIndex = follower.progress.matchIndex();
+    if (index <= log.lastIndex()) {
+      follower.progress.accepted(nowNanos, index);
     }
   }
 
@@ -156,10 +148,12 @@ final class Replication {
       if (nowNanos >= follower.progress.retryAtNanos()) {
         follower.progress.restart();
         boolean isFull =
-            follower.diskLevel != RoomLevel.ENOUGH && follower.memoryLevel != RoomLevel.NONE;
-        follower.isOfferOwed |=
-            (isFull || follower.progress.nextIndex() < log.firstIndex())
-                && transfer.hasBeyond(group, follower.progress.assumedIndex());
+            follower.health.diskLevel() != RoomLevel.ENOUGH
+                && follower.health.memoryLevel() != RoomLevel.NONE;
+        if ((isFull || follower.progress.nextIndex() < log.firstIndex())
+            && transfer.hasBeyond(group, follower.progress.assumedIndex())) {
+          follower.owe(Owed.SNAPSHOT_OFFER);
+        }
       }
     }
   }
@@ -169,7 +163,7 @@ final class Replication {
     for (Replica follower : replicas.followers()) {
       if (follower.progress.matchIndex() < log.lastIndex()
           || follower.progress.wantsAppend(0)
-          || follower.memoryLevel == RoomLevel.NONE) {
+          || follower.health.memoryLevel() == RoomLevel.NONE) {
         return false;
       }
     }
@@ -185,15 +179,16 @@ final class Replication {
   }
 
   /** Writes all that windows and credit allow, to everyone. */
-  void send(long nowNanos, long term, long readRound, GroupWriter writer) {
+  void send(long nowNanos, long readRound, GroupWriter writer) {
     for (Replica follower : replicas.followers()) {
-      if (follower.isOfferOwed && follower.progress.nextIndex() >= log.firstIndex()) {
+      if (follower.isOwed(Owed.SNAPSHOT_OFFER)
+          && follower.progress.nextIndex() >= log.firstIndex()) {
         writer.snapshot(follower, log.commitIndex());
       }
-      follower.isOfferOwed = false;
+      follower.settle(Owed.SNAPSHOT_OFFER);
       boolean more = true;
       while (more && follower.progress.wantsAppend(waitingBytes(follower))) {
-        more = sendNext(nowNanos, term, follower, readRound, writer);
+        more = sendNext(nowNanos, follower, readRound, writer);
       }
     }
   }
@@ -231,7 +226,8 @@ final class Replication {
       }
       Bytes.copy(buffer, at, writer.buffer(), target, bytes);
       writer.endAppend(bytes);
-      each.sent(nowNanos, first + taken - 1, bytes, readRound);
+      each.sent(nowNanos, first + taken - 1, bytes);
+      follower.rounds.sent(readRound);
       listener.trace(Trace.LOG_READ_BACK, group, first, bytes);
       first += taken;
       at += bytes;
@@ -239,12 +235,11 @@ final class Replication {
   }
 
   /** Sends one message; false if nothing more can be sent now. */
-  private boolean sendNext(
-      long nowNanos, long term, Replica follower, long readRound, GroupWriter writer) {
+  private boolean sendNext(long nowNanos, Replica follower, long readRound, GroupWriter writer) {
     Progress each = follower.progress;
     long first = each.nextIndex();
     if (first == 1 && prefersSnapshot(nowNanos, follower)) {
-      if (transfer.hasBeyond(group, follower.snapshotIndex - 1)) {
+      if (transfer.hasBeyond(group, each.firstSnapshotIndex() - 1)) {
         writer.snapshot(follower, log.commitIndex());
       }
       each.offered(nowNanos); // the retry also polls for the snapshot
@@ -262,7 +257,7 @@ final class Replication {
       int readBytes = (int) Math.min(each.readBytes(appendBytes), sendBytes);
       if (each.wantsRead(appendBytes, sendBytes)
           && reads.read(group, first, readBytes, follower.node())) {
-        each.beganReading(term);
+        each.beganReading();
       }
       return false;
     }
@@ -288,7 +283,8 @@ final class Replication {
     }
     log.copyEntries(first, count, writer.buffer(), at);
     writer.endAppend(bytes);
-    each.sent(nowNanos, first + count - 1, bytes, readRound);
+    each.sent(nowNanos, first + count - 1, bytes);
+    follower.rounds.sent(readRound);
     return true;
   }
 
@@ -297,18 +293,16 @@ final class Replication {
    * would delay the leader's writes. Only learners wait for one, because no commit needs them.
    */
   private boolean prefersSnapshot(long nowNanos, Replica follower) {
-    if (follower.isVoter || log.isInTail(1)) {
+    if (follower.isVoter() || log.isInTail(1)) {
       return false;
     }
-    if (follower.snapshotIndex == 0) {
-      follower.snapshotIndex = transfer.indexForLearner(group);
-      if (follower.snapshotIndex > 0) {
-        long timeouts =
-            LEARNER_SNAPSHOT_TIMEOUTS + transfer.itemBytes(group) / SNAPSHOT_BYTES_PER_TIMEOUT;
-        follower.snapshotUntilNanos = nowNanos + timeouts * electionTimeoutNanos;
-      }
+    long index = follower.progress.firstSnapshotIndex() == 0 ? transfer.indexForLearner(group) : 0;
+    if (index > 0) {
+      long timeouts =
+          LEARNER_SNAPSHOT_TIMEOUTS + transfer.itemBytes(group) / SNAPSHOT_BYTES_PER_TIMEOUT;
+      follower.progress.awaitFirstSnapshot(index, nowNanos + timeouts * electionTimeoutNanos);
     }
-    return follower.snapshotIndex > 0 && nowNanos < follower.snapshotUntilNanos;
+    return follower.progress.awaitsFirstSnapshot(nowNanos);
   }
 
   private int begin(

@@ -6,5 +6,15 @@ public enum Role {
   /** Asks whether an election could be won, without disturbing anybody (thesis, 9.6). */
   PRE_CANDIDATE,
   CANDIDATE,
-  LEADER
+  LEADER;
+
+  /** The table in {@link Group}. */
+  boolean mayBecome(Role next) {
+    return switch (next) {
+      case FOLLOWER -> true;
+      case PRE_CANDIDATE -> this != LEADER;
+      case CANDIDATE -> this == FOLLOWER || this == PRE_CANDIDATE;
+      case LEADER -> this == CANDIDATE;
+    };
+  }
 }

@@ -331,7 +331,7 @@ final class Standing {
   private boolean isPreferred() {
     VoterSet voters = replicas.voters();
     return hardState.term() == 0
-        && replicas.self().isVoter
+        && replicas.self().isVoter()
         && ElectionTimeout.isPreferred(group, voters.placeOf(replicas.self()), voters.size());
   }
 
@@ -343,6 +343,7 @@ final class Standing {
   }
 
   private void change(Role next, @Nullable Replica nextLeader) {
+    Check.that(role.mayBecome(next), "roles follow their table", next.ordinal());
     Role previous = role;
     role = next;
     leader = nextLeader;

@@ -17,6 +17,7 @@ public final class StateLoss {
   private final RaftLog log;
   private final Standing standing;
   private final AppendReceiver receiver;
+  private final GroupHeartbeats heartbeats;
   private final Activity activity;
 
   /** Entries up to this one cannot be read from the log. */
@@ -34,11 +35,13 @@ public final class StateLoss {
       RaftLog log,
       Standing standing,
       AppendReceiver receiver,
+      GroupHeartbeats heartbeats,
       Activity activity) {
     this.hardState = hardState;
     this.log = log;
     this.standing = standing;
     this.receiver = receiver;
+    this.heartbeats = heartbeats;
     this.activity = activity;
   }
 
@@ -114,10 +117,7 @@ public final class StateLoss {
   }
 
   private void reportToLeader() {
-    Replica leader = standing.leader();
-    if (leader != null && !standing.isLeader()) {
-      leader.heartbeatOwed = true; // it must not transfer leadership here
-    }
+    heartbeats.oweLeaderAnAnswer(); // it must not transfer leadership here
     activity.happened();
   }
 

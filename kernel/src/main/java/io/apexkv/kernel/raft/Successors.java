@@ -26,9 +26,9 @@ final class Successors {
 
   /** Whether a follower answers, and says that it can take over. */
   boolean isReady(long nowNanos, Replica follower) {
-    return follower.canTakeOver
+    return follower.health.canTakeOver()
         && writer.reaches(follower)
-        && nowNanos - follower.heardNanos < electionTimeoutNanos;
+        && nowNanos - follower.health.heardNanos() < electionTimeoutNanos;
   }
 
   /** Whether a follower lacks at most one window of committed entries. */
@@ -46,7 +46,7 @@ final class Successors {
   boolean isAnyDiskFull() {
     boolean isFull = disk.level() != RoomLevel.ENOUGH;
     for (Replica follower : replicas.followers()) {
-      isFull |= follower.diskLevel != RoomLevel.ENOUGH && writer.reaches(follower);
+      isFull |= follower.health.diskLevel() != RoomLevel.ENOUGH && writer.reaches(follower);
     }
     return isFull;
   }
@@ -64,8 +64,8 @@ final class Successors {
     for (int i = 0; i < followers.length; i++) {
       Replica each = followers[(int) ((group + i) % followers.length)];
       // A hanging disk gives no old entries, so a follower may never come closer.
-      if (each.isVoter
-          && each.diskLevel < diskBelow
+      if (each.isVoter()
+          && each.health.diskLevel() < diskBelow
           && isReady(nowNanos, each)
           && (isClose(each) || disk.hangs())
           && (best == null || isBetter(each, best))) {
@@ -77,10 +77,14 @@ final class Successors {
 
   /** After a failure the other followers get their turn: this one may not reach a majority. */
   private static boolean isBetter(Replica one, Replica other) {
-    if (one.takeoverFailedNanos != other.takeoverFailedNanos) {
-      return one.takeoverFailedNanos < other.takeoverFailedNanos;
+    if (one.health.takeoverFailedNanos() != other.health.takeoverFailedNanos()) {
+      return one.health.takeoverFailedNanos() < other.health.takeoverFailedNanos();
     }
-    int shortage = one.diskLevel + one.memoryLevel - other.diskLevel - other.memoryLevel;
+    int shortage =
+        one.health.diskLevel()
+            + one.health.memoryLevel()
+            - other.health.diskLevel()
+            - other.health.memoryLevel();
     return shortage == 0 ? one.progress.matchIndex() > other.progress.matchIndex() : shortage < 0;
   }
 }

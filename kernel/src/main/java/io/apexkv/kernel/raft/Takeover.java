@@ -94,8 +94,8 @@ final class Takeover {
       return;
     }
     count.granted(voter, ballot);
-    if (leader.ballot.isGranted()
-        && replicas.self().ballot.isGranted()
+    if (count.hasGranted(leader)
+        && count.hasGranted(replicas.self())
         && count.isMajority()
         && standing.canTakeOver()) {
       candidateTerm = wantedTerm;

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.wire.Ballot;
 
 /**
@@ -12,41 +13,49 @@ import io.apexkv.kernel.wire.Ballot;
  */
 final class VoteAnswers {
 
+  /** The terms that one candidate has last asked for, and the pre-vote that it gets. */
+  static final class Questions {
+    private long preVoteTerm;
+    private Ballot preVote = Ballot.REFUSED;
+    private long voteTerm;
+  }
+
   private VoteAnswers() {}
 
   static void owePreVote(Replica candidate, Ballot ballot, long asked) {
-    candidate.preVoteOwed = true;
-    candidate.preVoteBallot = ballot;
-    candidate.preVoteAsked = asked;
+    candidate.owe(Owed.PRE_VOTE_ANSWER);
+    candidate.questions.preVote = ballot;
+    candidate.questions.preVoteTerm = asked;
   }
 
   static void oweVote(Replica candidate, long asked) {
-    candidate.voteOwed = true;
-    candidate.voteAsked = asked;
+    candidate.owe(Owed.VOTE_ANSWER);
+    candidate.questions.voteTerm = asked;
   }
 
   static void send(
       long nowNanos, Replicas replicas, GroupWriter writer, HardState hardState, Doubt doubt) {
     boolean voteIsDurable = hardState.isDurable();
     for (Replica candidate : replicas.others()) {
-      if (candidate.preVoteOwed
+      if (candidate.isOwed(Owed.PRE_VOTE_ANSWER)
           && writer.preVoteAnswer(
-              nowNanos, candidate, candidate.preVoteBallot, candidate.preVoteAsked)) {
-        candidate.preVoteOwed = false;
+              nowNanos, candidate, candidate.questions.preVote, candidate.questions.preVoteTerm)) {
+        candidate.settle(Owed.PRE_VOTE_ANSWER);
       }
-      if (candidate.voteOwed
+      if (candidate.isOwed(Owed.VOTE_ANSWER)
           && voteIsDurable
           && writer.voteAnswer(
               nowNanos,
               candidate,
               doubt.ballot(hasVote(hardState, candidate)),
-              candidate.voteAsked)) {
-        candidate.voteOwed = false;
+              candidate.questions.voteTerm)) {
+        candidate.settle(Owed.VOTE_ANSWER);
       }
     }
   }
 
   private static boolean hasVote(HardState hardState, Replica candidate) {
-    return hardState.term() == candidate.voteAsked && hardState.votedFor() == candidate.id();
+    return hardState.term() == candidate.questions.voteTerm
+        && hardState.votedFor() == candidate.id();
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.wire.Ballot;
 
 /**
@@ -7,6 +8,11 @@ import io.apexkv.kernel.wire.Ballot;
  * answered, and what it means, is in {@link Elections}.
  */
 final class VoteCount {
+
+  /** What one voter has granted in the current campaign. */
+  static final class Vote {
+    private Ballot ballot = Ballot.REFUSED;
+  }
 
   private final Replicas replicas;
 
@@ -16,21 +22,36 @@ final class VoteCount {
 
   /** Begins a campaign: everybody else is to be asked, nobody has granted. */
   void begin() {
-    replicas.self().ballot = Ballot.REFUSED;
+    replicas.self().vote.ballot = Ballot.REFUSED;
     for (Replica other : replicas.others()) {
-      other.ballot = Ballot.REFUSED;
-      other.isUnasked = other.isMember;
+      other.vote.ballot = Ballot.REFUSED;
+      other.settle(Owed.VOTE_REQUEST);
+      askAgain(other);
     }
   }
 
   /** A connection came up: what was asked before may be lost. */
   void askAgain(Replica voter) {
-    voter.isUnasked |= voter.isMember && !voter.ballot.isGranted();
+    if (voter.isMember() && !hasGranted(voter)) {
+      voter.owe(Owed.VOTE_REQUEST);
+    }
+  }
+
+  boolean isUnasked(Replica voter) {
+    return voter.isOwed(Owed.VOTE_REQUEST);
+  }
+
+  void asked(Replica voter) {
+    voter.settle(Owed.VOTE_REQUEST);
+  }
+
+  boolean hasGranted(Replica voter) {
+    return voter.vote.ballot.isGranted();
   }
 
   /** A voter granted; granting twice counts once. */
   void granted(Replica voter, Ballot ballot) {
-    voter.ballot = ballot;
+    voter.vote.ballot = ballot;
   }
 
   /**
@@ -38,10 +59,10 @@ final class VoteCount {
    * in any case: then the winner has every committed entry that still exists.
    */
   boolean isWon() {
-    return isMajority() || replicas.voters().isAll(voter -> voter.ballot.isGranted());
+    return isMajority() || replicas.voters().isAll(voter -> voter.vote.ballot.isGranted());
   }
 
   boolean isMajority() {
-    return replicas.voters().isMajority(voter -> voter.ballot == Ballot.GRANTED);
+    return replicas.voters().isMajority(voter -> voter.vote.ballot == Ballot.GRANTED);
   }
 }

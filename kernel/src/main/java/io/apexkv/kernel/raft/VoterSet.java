@@ -49,6 +49,11 @@ final class VoterSet {
     return isMajority(voters, test) && (before.length == 0 || isMajority(before, test));
   }
 
+  /** Whether two replicas are a majority. Idle groups ask often, so it allocates no test. */
+  boolean isMajority(Replica one, Replica other) {
+    return isMajority(voters, one, other) && (before.length == 0 || isMajority(before, one, other));
+  }
+
   /** Whether something holds for every voter. */
   boolean isAll(Test test) {
     return count(voters, test) == voters.length && count(before, test) == before.length;
@@ -62,6 +67,14 @@ final class VoterSet {
 
   private static boolean isMajority(Replica[] kind, Test test) {
     return isMajority(kind, count(kind, test));
+  }
+
+  private static boolean isMajority(Replica[] kind, Replica one, Replica other) {
+    int count = 0;
+    for (Replica voter : kind) {
+      count += voter == one || voter == other ? 1 : 0;
+    }
+    return isMajority(kind, count);
   }
 
   private static int count(Replica[] kind, Test test) {

@@ -12,13 +12,13 @@ class VoterSetTest {
     Replica[] replicas = new Replica[reached.length];
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Replica(i + 1, i + 1, Configs.of(1, 3));
-      replicas[i].heldIndex = reached[i];
+      replicas[i].progress.accepted(0, reached[i]);
     }
     return new VoterSet(replicas, new Replica[0]);
   }
 
   private static long reachedByMajority(long... reached) {
-    return voters(reached).reachedByMajority(voter -> voter.heldIndex);
+    return voters(reached).reachedByMajority(voter -> voter.progress.matchIndex());
   }
 
   @Test
@@ -38,7 +38,8 @@ class VoterSetTest {
         for (int i = 0; i < count; i++) {
           reached[i] = 1;
         }
-        assertEquals(2 * count > size, voters(reached).isMajority(voter -> voter.heldIndex > 0));
+        assertEquals(
+            2 * count > size, voters(reached).isMajority(voter -> voter.progress.matchIndex() > 0));
       }
     }
   }

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Groups at rest repeat their rows, and still notice all news. */
-class IdleHeartbeatCacheTest {
+/** Groups at rest need no visits, and still notice all news. */
+class RestTest {
   private static final int GROUPS = 6;
 
   private final List<TestNode> nodes = new ArrayList<>();
