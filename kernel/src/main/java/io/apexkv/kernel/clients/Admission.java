@@ -280,8 +280,24 @@ public final class Admission {
     visitor.accept("held bytes", heldBytes);
   }
 
-  /** Checks the totals against the connections, and each connection against its limits. */
-  public void audit() {
+  public long heldBytes() {
+    return heldBytes;
+  }
+
+  /**
+   * Checks the totals against the connections, and each connection against its limits.
+   *
+   * @param queuedRequests admitted requests that the caller has found in queues
+   */
+  public void audit(long queuedRequests) {
+    Check.that(queuedRequests <= pendingRequests, "each queued request is pending", queuedRequests);
+    Check.that(
+        Long.signum(pendingBytes) == Long.signum(pendingRequests)
+            && forwardedBytes >= 0
+            && forwardedBytes <= pendingBytes,
+        "pending bytes belong to pending requests",
+        pendingBytes);
+    metrics.audit();
     long ofClients = 0;
     long requests = 0;
     for (int i = connections.first(); i >= 0; i = connections.next(i)) {

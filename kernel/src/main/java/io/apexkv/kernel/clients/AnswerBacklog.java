@@ -2,6 +2,7 @@ package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -76,5 +77,13 @@ final class AnswerBacklog {
       memory.give(held);
       chunk = null;
     }
+  }
+
+  void audit() {
+    long bytes = 0;
+    for (int i = 1; i < rows.size(); i += 2) {
+      bytes += rows.get(i);
+    }
+    Check.that(bytes == usedBytes(), "the answers in a backlog fill its used bytes", bytes);
   }
 }

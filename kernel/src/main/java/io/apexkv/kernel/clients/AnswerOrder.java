@@ -3,6 +3,7 @@ package io.apexkv.kernel.clients;
 import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -141,5 +142,23 @@ public final class AnswerOrder {
     }
     early.clear();
     return true;
+  }
+
+  /** A second answer to a request would be kept for ever, or skip the next request's. */
+  public void audit() {
+    admission.forEachClient(
+        each -> {
+          Check.that(
+              each.nextAnswer <= each.orderedRequests + 1, "each answer has its request", each.id);
+          LongLongMap early = each.earlyAnswers;
+          if (early != null && each.nextAnswer != NONE_ANY_MORE) {
+            long bytes = 0;
+            for (int i = early.first(); i >= 0; i = early.next(i)) {
+              Check.that(early.keyAt(i) > each.nextAnswer, "only early answers are kept", each.id);
+              bytes += kept.memoryBytes((int) early.valueAt(i));
+            }
+            Check.that(bytes <= each.keptBytes, "kept answers count for their connection", bytes);
+          }
+        });
   }
 }

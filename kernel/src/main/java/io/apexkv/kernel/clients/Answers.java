@@ -1,6 +1,7 @@
 package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.store.ValueRef;
@@ -222,6 +223,10 @@ public final class Answers {
 
   /** Sends the answer that was encoded at {@link #offset}. */
   public void end(Request to, int bytes) {
+    Check.that(
+        PAYLOAD + ClientFrame.payloadBytes(buffer(), offset()) == bytes,
+        "an answer is as long as its header says",
+        bytes);
     if (to.forwarded()) {
       forwarded.send(to.peer(), to.answerNumber, buffer(), offset(), bytes);
     } else if (to.ordered()) {

@@ -96,4 +96,10 @@ public final class ForwardAnswers {
   public long nextDeadlineNanos(long flushedNanos) {
     return isIdle() ? Long.MAX_VALUE : flushedNanos + RETRY_NANOS;
   }
+
+  public void audit() {
+    for (int i = backlogs.first(); i >= 0; i = backlogs.next(i)) {
+      backlogs.valueAt(i).audit();
+    }
+  }
 }

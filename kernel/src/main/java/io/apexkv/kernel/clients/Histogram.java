@@ -1,5 +1,7 @@
 package io.apexkv.kernel.clients;
 
+import io.apexkv.kernel.base.Check;
+
 /**
  * A latency histogram in integers: 32 steps for each doubling, so that a percentile is at most 1/32
  * above the truth. From 1 microsecond to over an hour.
@@ -51,5 +53,13 @@ final class Histogram {
     int doubling = bucket / STEPS - 1;
     long step = bucket % STEPS;
     return ((STEPS + step + 1) << doubling) - 1;
+  }
+
+  void audit() {
+    long sum = 0;
+    for (long count : counts) {
+      sum += count;
+    }
+    Check.that(sum == total, "a histogram's buckets add up", total);
   }
 }

@@ -39,4 +39,9 @@ public final class Metrics {
   public long p99PutMicros() {
     return puts.percentileMicros(990);
   }
+
+  void audit() {
+    gets.audit();
+    puts.audit();
+  }
 }

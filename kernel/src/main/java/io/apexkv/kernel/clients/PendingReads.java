@@ -1,6 +1,7 @@
 package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -18,6 +19,7 @@ public final class PendingReads {
     ByteBuffer key = ByteBuffer.allocate(USUAL_KEY_BYTES);
     int keyLength;
     long hash;
+    boolean isUsed;
   }
 
   private final ArrayList<Slot> slots = new ArrayList<>();
@@ -44,6 +46,7 @@ public final class PendingReads {
     Bytes.copy(buffer, keyOffset, slot.key, 0, keyLength);
     slot.keyLength = keyLength;
     slot.hash = hash;
+    slot.isUsed = true;
     return number;
   }
 
@@ -83,6 +86,8 @@ public final class PendingReads {
 
   public void remove(int number) {
     Slot slot = slots.get(number);
+    Check.that(slot.isUsed, "a slot is freed once, so that no two reads share it", number);
+    slot.isUsed = false;
     if (slot.key.capacity() > USUAL_KEY_BYTES) {
       slot.key = ByteBuffer.allocate(USUAL_KEY_BYTES);
     }

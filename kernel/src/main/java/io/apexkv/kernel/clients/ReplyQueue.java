@@ -2,6 +2,7 @@ package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -142,6 +143,7 @@ public final class ReplyQueue {
         }
       }
     }
+    Check.that(filled.isEmpty() && offset == used, "the host gets every queued byte", offset);
     used = 0;
   }
 }

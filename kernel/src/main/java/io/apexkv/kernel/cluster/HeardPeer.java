@@ -3,6 +3,7 @@ package io.apexkv.kernel.cluster;
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.RecentBoots;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.superblock.Superblock;
 
 /**
@@ -152,5 +153,13 @@ final class HeardPeer {
   /** What the superblock keeps. */
   Superblock.Voter row() {
     return new Superblock.Voter(node, heardBootId, heardPosition, cameLater, isGone);
+  }
+
+  void audit() {
+    Check.that(
+        leastPosition <= heardPosition
+            && BootId.counter(earlierBootId) <= BootId.counter(heardBootId),
+        "what was heard of a peer never goes back",
+        node);
   }
 }

@@ -3,6 +3,7 @@ package io.apexkv.kernel.cluster;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
@@ -110,5 +111,13 @@ public final class Hosting {
     }
     wal.beginLife(id, Life.of(wanted.replica()));
     return true;
+  }
+
+  void audit(ClusterMap map) {
+    for (int id = 1; id <= config.groups() && !isPending; id++) {
+      long replica = groups.group(id).view().replica();
+      Check.that(
+          replica == 0 || !map.hasEnded(id, replica), "a replica that has ended gets dropped", id);
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.GroupView;
@@ -12,6 +13,7 @@ import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -112,6 +114,10 @@ public final class Membership {
     wal.notes().opensAccess(users.isAccessOpen());
     int level = levels.due(maps.map());
     if (level > maps.map().level() || maps.map().incarnation() == 0) {
+      Check.that(
+          level <= Math.max(levels.offered(), Math.max(maps.map().level(), ClusterLevel.OLDEST)),
+          "the level rises no higher than this node offers",
+          level);
       keeper.raiseLevel(level);
     }
     if (maps.version() != version) {
@@ -192,5 +198,14 @@ public final class Membership {
     keeper.steer(nowNanos, map);
     keeper.tick();
     guard.tellGoneServers();
+  }
+
+  /** Checks what is cached of the map, and the hosted replicas. */
+  public void audit() {
+    Check.that(
+        version == 0 || (isSettled == map.isSettled() && isAsFounded == map.isAsFounded()),
+        "the cached facts are those of the followed map",
+        version);
+    hosting.audit(map);
   }
 }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
@@ -257,5 +258,12 @@ public final class RollbackGuard implements PeerGate {
       }
     }
     return null;
+  }
+
+  public void audit() {
+    for (HeardPeer voter : voters) {
+      Check.that(find(voter.node()) == voter, "a server is remembered once", voter.node());
+      voter.audit();
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.store.io.Halt;
 import io.apexkv.kernel.store.wal.Wal;
@@ -65,6 +66,8 @@ public final class ShutdownSequence {
   /** Continues the shutdown, after the log was staged. */
   public void flush() {
     if (hasBegun && (wal.awaitsCut() || (!groups.wantsStage() && wal.idle()))) {
+      Check.that(
+          groups.isDrained() && groups.led().isEmpty(), "no group can append to a closed log");
       wal.notes().close();
     }
     if (wal.notes().isClosed() && !isAnnounced) {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.commands;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.backup.ChangeStream;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
@@ -148,6 +149,18 @@ final class ChangeCaptures {
       if (backup.stream.isClosed()) {
         backup.captures.values().forEach(Capture::stop);
         backup.captures.clear();
+      }
+    }
+  }
+
+  void audit() {
+    Check.that(activeBackups() <= MAX_BACKUPS, "the streams of backups are bounded");
+    for (int i = backups.first(); i >= 0; i = backups.next(i)) {
+      for (Capture each : backups.valueAt(i).captures.values()) {
+        Check.that(
+            each.isLost() || each.reportedVersion <= each.group.version() + 1,
+            "a backup hears of no entry that is not begun",
+            each.reportedVersion);
       }
     }
   }

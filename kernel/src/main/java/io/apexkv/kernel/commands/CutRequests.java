@@ -145,4 +145,8 @@ public final class CutRequests implements CommandHandler {
   public void flush() {
     captures.flush();
   }
+
+  public void audit() {
+    captures.audit();
+  }
 }

@@ -243,4 +243,9 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Sca
     admission.keep(request.origin, -KeptFrames.memoryBytesOf(request.bytes));
     return request;
   }
+
+  /** The requests that wait for a quorum. */
+  public int pending() {
+    return waiting.size() - freeCookies.size();
+  }
 }

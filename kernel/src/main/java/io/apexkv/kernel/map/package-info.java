@@ -16,6 +16,7 @@
  *   <li>{@link io.apexkv.kernel.map.MapChange}: what people ask for. {@link
  *       io.apexkv.kernel.map.MapRules} grants or refuses it.
  *   <li>{@link io.apexkv.kernel.map.LostMajority}: the map after a disaster.
+ *   <li>{@link io.apexkv.kernel.map.MapInvariants}: what holds for each map, and for each step.
  *   <li>{@link io.apexkv.kernel.map.MapReport}: what a node tells a client about the map.
  * </ul>
  */

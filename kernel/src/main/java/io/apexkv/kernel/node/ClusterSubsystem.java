@@ -79,4 +79,10 @@ final class ClusterSubsystem {
             hosting,
             keeper);
   }
+
+  void audit() {
+    gossip.audit();
+    rollbackGuard.audit();
+    membership.audit();
+  }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.snapshot.SnapshotNeeds;
 import io.apexkv.kernel.store.wal.LogLimit;
 
@@ -59,6 +60,11 @@ final class DiskBudget {
     long segments = (restBytes / segmentBytes - SEGMENTS_BEYOND_BUDGET) * 2 / 3;
     budgetBytes = Math.clamp(segments * segmentBytes, minLogBytes(), limits.logBudgetBytes());
     graceBytes = Math.clamp(segments * segmentBytes / 2 * 3 - budgetBytes, 0, budgetBytes);
+    Check.that(
+        budgetBytes == minLogBytes()
+            || budgetBytes + graceBytes <= restBytes - SEGMENTS_BEYOND_BUDGET * segmentBytes,
+        "the log's budget and grace leave its spare segments",
+        budgetBytes);
     long beyondRoundBytes = capacityBytes - logBytes - snapshots.roundBytes();
     missingBytes = Math.max(0, Math.max(minLogBytes() - restBytes, -beyondRoundBytes));
     long tightBytes = (snapshots.usualBytes() + snapshots.minBytes()) / 2;

@@ -475,4 +475,9 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
         ballast.bytes() + keptFreeBytes,
         space.freeBytes() - keptFreeBytes);
   }
+
+  void audit() {
+    Check.that(
+        isBusy || spaceRequests.isEmpty(), "a request for space waits only for a file operation");
+  }
 }

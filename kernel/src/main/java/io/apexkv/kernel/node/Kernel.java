@@ -578,10 +578,16 @@ public final class Kernel implements Inputs {
    * @throws io.apexkv.kernel.base.InvariantViolation at the first difference
    */
   public void audit() {
-    clients.admission.audit();
-    frontend.entitlements.audit();
-    frontend.watches.audit();
-    replicas.services.audit();
+    if (halted) {
+      return; // its last flush was cut short
+    }
+    groups.audit(clock.nowNanos());
+    raft.transfers.audit();
+    storage.diskSpace.audit();
+    cluster.audit();
+    frontend.audit();
+    replicas.audit();
+
     QuorumNode local = replicas.keyspaces.node();
     if (local != null) {
       local.audit();

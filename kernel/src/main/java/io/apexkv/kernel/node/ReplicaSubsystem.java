@@ -84,4 +84,10 @@ final class ReplicaSubsystem {
             services,
             keyspaces);
   }
+
+  void audit() {
+    services.audit();
+    maps.audit();
+    users.fence().audit();
+  }
 }

@@ -57,6 +57,7 @@ final class RequestSubsystem {
   final Backpressure intake;
   final WatchService watches;
   private final CutRequests cuts;
+  private final KeyspaceRequests keyspaces;
   final ConnectionPermissions entitlements;
   final Requests requests;
   final StepCalls steps;
@@ -140,10 +141,11 @@ final class RequestSubsystem {
             replicaReads,
             coordinator,
             readCoordinator);
+    keyspaces = new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces);
     List<CommandHandler> others =
         List.of(
             new RevisionRequests(limits, answers, maps, routes, keys, replicaReads),
-            new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces),
+            keyspaces,
             new ReadStepRequests(answers, routes, replicas.histories),
             new TxnStepRequests(config, answers, routes, coordinator),
             new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
@@ -307,5 +309,18 @@ final class RequestSubsystem {
     deadline = Math.min(deadline, replicas.services.nextDeadlineNanos());
     return Math.min(
         deadline, Math.min(watches.nextDeadlineNanos(), replicas.keyspaces.nextDeadlineNanos()));
+  }
+
+  /** Checks the queues, and that admission control counts each request in them. */
+  void audit() {
+    entitlements.audit();
+    watches.audit();
+    cuts.audit();
+    replicaReads.audit();
+    clients.forwardAnswers.audit();
+    clients.order.audit();
+    long queued = held.audit() + clients.forwards.audit() + keyspaces.pending();
+    clients.admission.audit(
+        queued + replicas.services.reads().size() + replicas.services.pendingWrites());
   }
 }

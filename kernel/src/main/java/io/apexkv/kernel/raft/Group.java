@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.log.EntryRef;
 import io.apexkv.kernel.raft.log.LogSink;
@@ -759,8 +760,22 @@ public final class Group {
     activity.happened();
   }
 
-  /** See {@link RaftLog#audit}. */
-  public void audit() {
+  /** Checks the log, and each part against the role. */
+  void audit(long nowNanos) {
     log.audit();
+    replicas.audit(log.configurations().newest());
+    standing.audit();
+    readIndex.audit(isLeader());
+    transfer.audit();
+    rest.audit(nowNanos);
+    for (Replica follower : replicas.followers()) {
+      follower.progress.audit();
+      if (isLeader()) {
+        Check.that(
+            follower.progress.term() == hardState.term(),
+            "a leader tracks each follower anew in its term");
+        Invariants.matches(follower, log);
+      }
+    }
   }
 }

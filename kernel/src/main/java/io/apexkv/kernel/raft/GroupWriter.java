@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.AppendAnswer;
@@ -54,6 +55,9 @@ final class GroupWriter {
   }
 
   boolean vote(Replica to, long lastIndex, long lastTerm, boolean takesOver) {
+    Check.that(
+        hasDurableVote(replicas.self(), hardState.term()),
+        "a candidate asks once its own vote is durable");
     return voteRequest(to, PeerFrame.VOTE, hardState.term(), lastIndex, lastTerm, takesOver);
   }
 
@@ -70,6 +74,10 @@ final class GroupWriter {
   }
 
   boolean voteAnswer(long nowNanos, Replica to, Ballot ballot, long asked) {
+    Check.that(
+        !ballot.isGranted() || hasDurableVote(to, asked),
+        "a vote is durable before it is sent",
+        asked);
     return voteAnswer(nowNanos, to, PeerFrame.VOTE_ANSWER, ballot, asked);
   }
 
@@ -167,6 +175,10 @@ final class GroupWriter {
     outbox.end(Append.FIXED_BYTES + entriesBytes);
   }
 
+  private boolean hasDurableVote(Replica candidate, long term) {
+    return hardState.durableTerm() == term && hardState.durableVote() == candidate.id();
+  }
+
   private boolean voteRequest(
       Replica to, int kind, long term, long lastIndex, long lastTerm, boolean takesOver) {
     int bytes = takesOver ? VoteRequest.TAKEOVER_BYTES : VoteRequest.BYTES;
@@ -197,6 +209,9 @@ final class GroupWriter {
   }
 
   private int begin(Replica to, int kind, long term, int bodyBytes) {
+    boolean isPreVote = kind == PeerFrame.PRE_VOTE || kind == PeerFrame.PRE_VOTE_ANSWER;
+    Check.that(
+        isPreVote || term <= hardState.durableTerm(), "a term is durable before it is sent", kind);
     int body = outbox.begin(to.node(), kind, group, replicas.self().id(), to.id(), term, bodyBytes);
     foundNoRoom |= body < 0 && reaches(to);
     return body;

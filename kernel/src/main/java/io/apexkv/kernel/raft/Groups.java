@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
@@ -104,6 +105,7 @@ public final class Groups implements PeerReceiver {
    * @return the vacant group that takes its place
    */
   public Group vacate(long nowNanos, Group group) {
+    Check.that(!group.isLeader(), "a dropped replica does not lead");
     groups.remove(group);
     Group vacant = new Group(group.view().group(), Replicas.NONE, group.place(), node);
     vacant.recovery().hardState(group.view().durableTerm(), group.view().durableVote());
@@ -518,5 +520,27 @@ public final class Groups implements PeerReceiver {
       lowest = Math.min(lowest, groups.at(place).log().lowestPinned());
     }
     return lowest;
+  }
+
+  /** Checks each group, and the sets and timers that stand for it. Call it between two flushes. */
+  public void audit(long nowNanos) {
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      Group group = groups.at(place);
+      long id = group.view().group();
+      group.audit(nowNanos);
+      Check.that(groups.find(id) == group, "a group is found by its id", id);
+      Check.that(
+          led().contains(place) == (group.isLeader() && id != Config.LOCAL_GROUP),
+          "the led groups are those with that role",
+          id);
+      Check.that(
+          active.contains(place) || !group.wantsStage(),
+          "a group with unwritten records is visited",
+          id);
+    }
+    Check.that(
+        led().isEmpty() || heartbeats.nextDeadlineNanos() != TimerQueue.NONE,
+        "a leader's next heartbeat is due");
   }
 }

@@ -46,6 +46,9 @@ final class Invariants {
       Check.that(now.term() == term, "a leader leads in one term", now.term());
       Check.that(now.lastIndex() >= lastIndex, "a leader only appends", now.lastIndex());
     }
+    Check.that(
+        now.role() == Role.LEADER || now.leaseEndNanos() == Long.MIN_VALUE,
+        "only a leader has a lease");
     if (now.role() == Role.LEADER) {
       Check.that(now.firstHole() == 0, "a leader has no hole", now.firstHole());
       Check.that(

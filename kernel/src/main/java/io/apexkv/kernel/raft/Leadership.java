@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.raft.log.RaftLog;
@@ -121,7 +122,14 @@ final class Leadership {
     long reached = CommitRule.reached(durability, replication.reachedByMajority(), log.heldIndex());
     log.commitTo(
         CommitRule.commitIndex(log.commitIndex(), reached, log.termAt(reached), hardState.term()));
-    if (time.isOn() && log.commitIndex() > before) {
+    if (log.commitIndex() == before) {
+      return;
+    }
+    Check.that(replication.isCommitHeldByMajority(), "a majority holds what is committed", before);
+    Check.that(
+        log.termAt(log.commitIndex()) == hardState.term(),
+        "only an entry of this term is committed by counting");
+    if (time.isOn()) {
       outage.committed(nowNanos, log.commitIndex() == log.lastIndex());
     }
   }

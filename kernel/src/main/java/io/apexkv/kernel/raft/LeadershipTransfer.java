@@ -271,4 +271,12 @@ public final class LeadershipTransfer {
     Check.that(state.mayBecome(next), "a leadership transfer follows its table", next.ordinal());
     state = next;
   }
+
+  /** Checks the target and the lease against the state. */
+  void audit() {
+    Check.that((target == null) == (state == State.IDLE), "a transfer has a target");
+    Check.that(
+        state != State.AGREED || view.leaseEndNanos() == Long.MIN_VALUE,
+        "a leader that lets its target campaign has no lease");
+  }
 }

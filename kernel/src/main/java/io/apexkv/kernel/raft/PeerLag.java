@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 
 /**
@@ -86,6 +87,7 @@ final class PeerLag {
       if (limit != NO_LIMIT || (strikes >= STRIKES && writeRate >= MAX_SLOWDOWN)) {
         formerRate = limit == NO_LIMIT ? writeRate : formerRate;
         limit = Math.max(peerRate / 2, formerRate / MAX_SLOWDOWN);
+        Check.that(limit > 0, "a slow peer never stops writes", limit);
         isTooSlow = peerRate <= Math.min(limit, writeRate);
       }
     }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 
 /**
@@ -61,6 +62,9 @@ final class ReadIndex {
     waitingIndexes.addLast(readIndex);
     waitingCookies.addLast(cookie);
     if (lease.holds(nowNanos)) {
+      Check.that(
+          lease.endNanos() - nowNanos <= LeasePromise.NANOS / 10 * 9,
+          "a lease ends well before its promises");
       confirmUpTo(Long.MAX_VALUE);
       renews = lease.isDue(nowNanos);
     } else if (replicas.isAlone()) {
@@ -162,5 +166,19 @@ final class ReadIndex {
 
   private long answeredByMajority() {
     return replicas.voters().reachedByMajority(voter -> voter.rounds.lastAnswered());
+  }
+
+  /** Checks the queues against each other, and against the rounds. */
+  void audit(boolean leads) {
+    Check.that(
+        waitingRounds.size() == waiting()
+            && waitingIndexes.size() == waiting()
+            && confirmedIndexes.size() == confirmedCookies.size(),
+        "each read has a round and an index");
+    Check.that(leads || waiting() == 0, "only a leader has unconfirmed reads", waiting());
+    Check.that(
+        waiting() == 0 || waitingRounds.first() > answeredByMajority(),
+        "a read waits only for a round that lacks a majority");
+    Check.that(asked.confirmedRound() <= sentRound, "only a round that was sent is confirmed");
   }
 }

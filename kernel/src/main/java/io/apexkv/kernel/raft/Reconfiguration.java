@@ -75,6 +75,14 @@ public final class Reconfiguration {
         "neighbouring configurations share a voter",
         next.index());
 
+    for (Row row : rows) {
+      Check.that(
+          !row.votes()
+              || Configuration.ofReplica(group.view().configuration().rows(), row.replica())
+                  != null,
+          "a voter was a learner first",
+          row.replica());
+    }
     if (hasDiskRoom(nowNanos) && group.propose(nowNanos, wallMillis, Proposal.of(rows)) > 0) {
       node.listener()
           .trace(Trace.CONFIGURATION, group.view().group(), next.index(), replicas.voters().size());

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Replica.Membership;
 import io.apexkv.kernel.wire.Configuration;
@@ -182,5 +183,24 @@ final class Replicas {
     all.add(stranger);
     others = all.toArray(NOBODY);
     return stranger;
+  }
+
+  /** Checks the members against their configuration. */
+  void audit(Configuration configuration) {
+    int voting = 0;
+    for (Row row : configuration.rows()) {
+      Replica member = onNode(row.server());
+      Check.that(
+          member != null
+              && member.id() == row.replica()
+              && member.isMember()
+              && member.isVoter() == row.votes(),
+          "each row of the newest configuration has its member",
+          row.replica());
+      voting += row.votes() ? 1 : 0;
+    }
+    Check.that(
+        members.length == configuration.rows().size() && voters.size() == voting,
+        "all members and voters are in the newest configuration");
   }
 }

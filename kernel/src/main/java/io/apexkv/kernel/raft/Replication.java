@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.raft.log.LogReads;
@@ -37,6 +38,8 @@ final class Replication {
   /** What each voter holds. It is a field, because a commit must not allocate. */
   private final VoterSet.Measure heldIndex;
 
+  private final VoterSet.Test holdsCommit;
+
   Replication(long group, RaftNode node, Replicas replicas, RaftLog log) {
     this.group = group;
     this.replicas = replicas;
@@ -48,6 +51,7 @@ final class Replication {
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     mostLagBytes = node.config().limits().walSegmentBytes() / 16;
     heldIndex = voter -> voter == replicas.self() ? log.heldIndex() : voter.progress.matchIndex();
+    holdsCommit = voter -> heldIndex.of(voter) >= log.commitIndex();
   }
 
   /** Leadership begins, before the leader appends anything; or the leader has new followers. */
@@ -66,6 +70,11 @@ final class Replication {
   long reachedByMajority() {
 
     return replicas.voters().reachedByMajority(heldIndex);
+  }
+
+  /** Counts the replicas, where {@link #reachedByMajority} compares them. */
+  boolean isCommitHeldByMajority() {
+    return replicas.voters().isMajority(holdsCommit);
   }
 
   /** The node could neither ask nor listen for so long, so that time is no silence of others. */
@@ -313,6 +322,8 @@ final class Replication {
       long first,
       int count,
       int bytes) {
+    Check.that(
+        count <= 1 || bytes <= appendBytes, "only a single entry may exceed an append", bytes);
     long previous = first - 1;
     return writer.beginAppend(
         nowNanos,

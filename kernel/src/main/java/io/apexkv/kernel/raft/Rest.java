@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
 
 /**
@@ -85,10 +86,10 @@ final class Rest {
     last.isRepeated = last.commit == commit && last.round == round;
     last.commit = commit;
     last.round = round;
-    boolean leads = standing.isLeader();
-    long dueNanos = leads ? leadership.quorumLostAtNanos(nowNanos) : standing.electionAtNanos();
+    long dueNanos = silenceEndsNanos(nowNanos);
     // A timer that fires too early is set again. So it may lag, if this row alone renews it.
-    boolean mayLag = last.isRepeated && (!leads || group.replicas().isMajorityWith(from));
+    boolean mayLag =
+        last.isRepeated && (!standing.isLeader() || group.replicas().isMajorityWith(from));
     if (!mayLag || timers.deadlineNanos(activity.place()) - nowNanos < (dueNanos - nowNanos) / 2) {
       timers.set(activity.place(), dueNanos);
     }
@@ -101,5 +102,23 @@ final class Rest {
         && view.durableTerm() == view.term()
         && group.leadershipTransfer().isIdle()
         && (!standing.isLeader() || leadership.isSettled());
+  }
+
+  /** Checks the cached state and the timer of a group that the next flush would skip. */
+  void audit(long nowNanos) {
+    if (activity.isDue()) {
+      return;
+    }
+    Check.that(state != State.RESTING || isIdle(), "only a visit ends a rest");
+    long dueNanos =
+        state == State.RESTING ? silenceEndsNanos(nowNanos) : group.nextDeadlineNanos(nowNanos);
+    Check.that(timers.deadlineNanos(activity.place()) <= dueNanos, "a group's timer is never late");
+  }
+
+  /** When a leader would step down, or a follower campaign. */
+  private long silenceEndsNanos(long nowNanos) {
+    return standing.isLeader()
+        ? leadership.quorumLostAtNanos(nowNanos)
+        : standing.electionAtNanos();
   }
 }

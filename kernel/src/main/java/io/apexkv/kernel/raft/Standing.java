@@ -220,6 +220,9 @@ final class Standing {
 
   /** Enters the next term, with its own vote. */
   void becomeCandidate(long nowNanos, long lastIndex) {
+    Check.that(
+        role == Role.FOLLOWER || !promise.binds(nowNanos),
+        "only a leadership transfer overrides a promise");
     hardState.enter(hardState.term() + 1);
     hardState.vote(replicas.self().id());
     lastCampaign = new LastCampaign(hardState.term(), causeOfCampaign(), formerLeader, nowNanos);
@@ -271,11 +274,14 @@ final class Standing {
     }
     failover.end();
     heardLeader(nowNanos, waitNanos());
+    Check.that(
+        term == 0 || electionAtNanos >= nowNanos + electionTimeoutNanos,
+        "a follower waits for its leader as long as it refuses candidates");
     return isNews;
   }
 
   /** It has heard the leader that it follows, and begins its {@linkplain #waitNanos wait} anew. */
-  void heardLeader(long nowNanos, long waitNanos) {
+  private void heardLeader(long nowNanos, long waitNanos) {
     leaderHeardNanos = nowNanos;
     electionAtNanos = draining ? TimerQueue.NONE : nowNanos + waitNanos;
   }
@@ -319,7 +325,7 @@ final class Standing {
    * prefers waits less. A reluctant replica leaves the others time to elect one of them, and
    * campaigns as they do if they can't.
    */
-  long waitNanos() {
+  private long waitNanos() {
     long replica = replicas.self().id();
     long term = hardState.term();
     return (isPreferred()
@@ -352,5 +358,18 @@ final class Standing {
       wasDisconnected = false;
     }
     changes.changed(previous, next, nextLeader);
+  }
+
+  /** Checks the leader and the timer against the role. */
+  void audit() {
+    Check.that(
+        (leader == replicas.self()) == isLeader(), "a replica names itself exactly while it leads");
+    Check.that(
+        leader == null || role == Role.FOLLOWER || isLeader(), "a candidate knows no leader");
+    Check.that(
+        (electionAtNanos == TimerQueue.NONE) == (isLeader() || draining),
+        "the election timer runs unless a replica leads or is drained");
+    Check.that(!draining || role == Role.FOLLOWER, "a drained replica only follows");
+    Check.that(!doubt.abstains() || doubt.isInDoubt(), "only a replica in doubt abstains");
   }
 }

@@ -8,36 +8,43 @@
  *
  * <p>The map, from the outside in:
  *
- * <ul>
- *   <li>{@link io.apexkv.kernel.raft.Groups}: all groups of a node, the only door. {@code
- *       GroupRegistry} finds them by id, {@code RaftMessages} decodes frames for them, {@code
- *       Heartbeats} writes one frame a peer for all.
- *   <li>{@link io.apexkv.kernel.raft.Group}: one replica of one group. It dispatches between small
- *       parts. {@code Standing} holds the role, and a {@code Replica} what is known of another one;
- *       the table of roles is in its comment. {@link io.apexkv.kernel.raft.GroupView} is what
- *       others may see of it.
- *   <li>{@code Elections}, with {@code Doubt} (whose vote counts), {@code Reluctance} (who should
- *       not lead), {@code VoteCount} (who was asked, who granted), {@code ElectionTimeout}, {@code
- *       LogOrder} (whose log is more up to date), {@code VoteAnswers} (what is owed to candidates),
- *       {@code HardState} (term and vote, and whether the disk has them).
- *   <li>Replication, the leader's side: {@code Leadership}, {@code Replication}, and for each
- *       follower {@code Progress} with its window {@code Inflights}; {@code VoterSet} and {@code
- *       CommitRule}. The follower's side: {@code AppendReceiver}. Both: {@code ConflictHint}.
- *   <li>Who votes: {@code Configurations} of the log give the {@code Replicas}. {@code Change} is a
- *       leader's next step toward a target, and {@link io.apexkv.kernel.raft.Reconfiguration} does
- *       it.
- *   <li>Replicas whose next entries are gone: {@code GroupSnapshots}, {@code LogStart}. Those whose
- *       state is lost: {@link io.apexkv.kernel.raft.StateLoss}.
- *   <li>Entries that damage took: {@code RaftLogHoles}. {@code LogHoleFiller} asks for them, and
- *       {@code LogHoleResponder} sends them.
- *   <li>Reads: {@code ReadIndex}.
- *   <li>The log: the package {@code log}.
- *   <li>{@code Invariants}: what must hold between any two steps.
- * </ul>
+ * <pre>
+ * all groups of a node
+ *   Groups                    the only door. They share a RaftNode, with NodeClock and NodeMemory
+ *   GroupRegistry, GroupSet   find them. Activity and Rest decide which ones a flush visits
+ *   RaftMessages, Heartbeats  decode frames; write one heartbeat frame a peer for all groups
+ *   LaggingPeers, PeerLag     throttle writes for a slow peer
+ *   what the node provides    DiskRoom with RoomLevel, SnapshotTransfer, RaftListener
+ *
+ * one group
+ *   Group                     dispatches between the parts, and has the table of each Role
+ *   Standing, HardState       role and leader; term and vote. Invariants checks each step
+ *   GroupView, LiveGroupView  what others may see
+ *   GroupWriter               writes messages; GroupHeartbeats, the group's heartbeat rows
+ *   GroupRecovery             after a boot; GroupRescue, after a disaster
+ *
+ * another replica, as this one sees it
+ *   Replica                   its id and the messages that are owed to it. Its parts are Progress
+ *                             with Inflights, FollowerHealth, ReadRounds and ClockReading
+ *   Replicas, VoterSet        all of them, and their majorities
+ *
+ * elections                   Elections, ElectionTimeout, QuickFailover, LogOrder, VoteCount,
+ *                             VoteAnswers
+ *   who counts or leads       Doubt, Reluctance
+ *   leadership transfer       LeadershipTransfer and Successors on the leader, else Takeover
+ * replication                 Leadership, Replication and CommitRule on the leader, AppendReceiver
+ *                             on a follower, ConflictHint on both. The log is in the package log
+ * reads                       ReadIndex, ReadIndexTargets, ReadSlot; ReadLease, LeasePromise
+ * changes of membership       Change chooses the next step, and Reconfiguration takes it
+ * snapshots                   GroupSnapshots, LogStart; StateLoss if the state machine is lost
+ * entries that damage took    LogHoleFiller asks for them, and LogHoleResponder sends them
+ * log time                    LogClock, LogTimeSync, OutageTracker
+ * </pre>
  *
  * <p>The rule that everything here obeys: <em>a promise is made from durable state</em>. A vote, an
  * acknowledgement of entries, a candidate's own vote and a leader's own copy count only when the
  * disk has said so; until then they are owed, and the flush after that sends them. The one
- * exception is unsafe durability, where entries count sooner: {@code RaftLog.heldIndex}.
+ * exception is unsafe durability, where entries count sooner: {@code RaftLog.heldIndex}. {@code
+ * GroupWriter} checks each message against the durable term and vote.
  */
 package io.apexkv.kernel.raft;

@@ -3,6 +3,7 @@ package io.apexkv.kernel.replica;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
@@ -299,5 +300,14 @@ final class ExpiryTicks {
       upkeepIndex = isUpkeep ? tickIndex : upkeepIndex;
     }
     return isAppended;
+  }
+
+  void audit() {
+    if (term == raft.view().term() && raft.isLeader()) {
+      Check.that(
+          upkeepIndex <= tickIndex && tickIndex <= raft.view().lastIndex(),
+          "a leader's ticks are in its log",
+          tickIndex);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.LongQueue;
@@ -269,5 +270,15 @@ final class FairReadScheduler {
         waiting.add(0, (int) queue.removeFirst());
       }
     }
+  }
+
+  void audit() {
+    Check.that(
+        order.size() == queues.size(), "each queue of deferred reads has one turn", order.size());
+    for (int i = blocked.first(); i >= 0; i = blocked.next(i)) {
+      Check.that(hasReads(blocked.keyAt(i)), "only a connection with deferred reads is blocked");
+    }
+    Check.that(
+        blocked.isEmpty() == (awaitedTicket == Engine.READY), "blocked connections await a ticket");
   }
 }

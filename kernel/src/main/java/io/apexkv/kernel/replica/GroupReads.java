@@ -120,6 +120,10 @@ public final class GroupReads implements Applier.Reads {
   void takeConfirmed() {
     while (raft.pollRead(confirmed)) {
       Check.that(confirmed.confirmed(), "only confirmed reads are served", confirmed.cookie());
+      Check.that(
+          confirmed.index() <= raft.view().lastIndex(),
+          "a read waits for an entry of the log",
+          confirmed.index());
       int slot = (int) confirmed.cookie();
       if (mayPassEntries(slot)) {
         readAnswers.answer(slot, applier);
@@ -219,5 +223,11 @@ public final class GroupReads implements Applier.Reads {
     admission.finish(reads.request(slot));
     answers.error(reads.request(slot), message);
     reads.remove(slot);
+  }
+
+  void audit() {
+    waiting.audit();
+    turns.audit();
+    locks.audit();
   }
 }

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.Versions;
 import io.apexkv.kernel.watch.GroupHistory;
@@ -178,5 +180,21 @@ public final class GroupService implements ApplyScheduler.Hosted {
       newSessions.deposed();
       rerouter.recall(number());
     }
+  }
+
+  /** Checks the group's queues against its log; returns the growth of its pending writes. */
+  long audit() {
+    GroupView view = raft().view();
+    Check.that(
+        view.isLoading() || applied() == view.appliedIndex(),
+        "state and log agree on what is applied",
+        applied());
+    Check.that(
+        raft().isLeader() || deposed || writes.pending().isEmpty(),
+        "only a leader has pending writes");
+    newSessions.audit();
+    ticks.audit();
+    reads.audit();
+    return writes.pending().audit(view);
   }
 }

@@ -51,6 +51,7 @@ public final class GroupServices {
   private PageDigest.Listener checks = (group, page) -> {};
   private Salvage.Arbiter salvages = (_, _, _) -> Salvage.Decision.WAIT;
   private final LongMap<GroupService> services = new LongMap<>();
+  private @Nullable LocalGroup local;
 
   public GroupServices(
       Config config,
@@ -142,7 +143,8 @@ public final class GroupServices {
 
   /** Creates the local group, and a quorum node on its log. */
   QuorumNode createLocal(Group raft, Function<LocalLog, QuorumNode> nodes) {
-    return new LocalGroup(raft, slabs, appliers, gates, nodes).node();
+    local = new LocalGroup(raft, slabs, appliers, gates, nodes);
+    return local.node();
   }
 
   /** The node drops its replica of a group, which does not lead. {@link #create} has to follow. */
@@ -207,16 +209,27 @@ public final class GroupServices {
     return service.applied() <= service.raft().view().durableIndex() ? service.version() : 0;
   }
 
-  /** Checks each group's log, memtable and sessions, and the quota of cached results. */
+  /** The writes that wait for their entries, of all groups. */
+  public long pendingWrites() {
+    long writes = 0;
+    for (int i = services.first(); i >= 0; i = services.next(i)) {
+      writes += services.valueAt(i).writes().pending().size();
+    }
+    return writes;
+  }
+
+  /** Checks each group's queues, memtable and sessions, and the budgets that they share. */
   public void audit() {
+    long acceptedBytes = local == null ? 0 : local.acceptedBytes();
     CachedResultUsage recounted = new CachedResultUsage();
     for (int i = services.first(); i >= 0; i = services.next(i)) {
       GroupService each = services.valueAt(i);
       each.state().engine().audit(_ -> {});
       each.state().sessions().audit(recounted);
-      each.newSessions().audit();
-      each.raft().audit();
+      acceptedBytes += each.audit();
     }
+    gates.budgets().audit(acceptedBytes);
+    revisionReads().audit();
     Check.that(recounted.agreesWith(resultUsage), "each caller's cached results add up");
   }
 

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.state.KeySet;
@@ -100,5 +101,11 @@ public final class KeyLocks {
             || appended.getFirst().term != applier.raft().view().term())) {
       unapplied.unlock(appended.removeFirst().keys);
     }
+  }
+
+  void audit() {
+    Check.that(
+        !appended.isEmpty() || unapplied.size() == 0,
+        "only an appended PREPARE locks a key in advance");
   }
 }

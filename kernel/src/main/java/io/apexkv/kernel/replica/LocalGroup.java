@@ -136,4 +136,13 @@ final class LocalGroup implements LocalLog, ApplyScheduler.Hosted, Applier.Write
     pending.removeFirst();
     gate.settle((int) pending.removeFirst());
   }
+
+  /** The growth of the entries that are not applied. */
+  long acceptedBytes() {
+    long bytes = 0;
+    for (int i = 1; i < pending.size(); i += 2) {
+      bytes += pending.get(i);
+    }
+    return bytes;
+  }
 }

@@ -13,6 +13,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.MapInvariants;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.MapRules;
 import io.apexkv.kernel.map.ServerRow;
@@ -74,6 +75,9 @@ public final class MapService {
 
   /** The last map that this node wrote as a leader, with the index and term of its entry. */
   private ClusterMap written = ClusterMap.UNKNOWN;
+
+  /** The map from which that one was computed, for {@link #audit}. */
+  private ClusterMap writtenFrom = ClusterMap.UNKNOWN;
 
   private long writtenIndex;
   private long writtenTerm;
@@ -319,6 +323,7 @@ public final class MapService {
   }
 
   private void wrote(GroupService leader, ClusterMap next) {
+    writtenFrom = isWriting(leader) ? written : map;
     written = next;
     writtenIndex = leader.raft().view().lastIndex();
     writtenTerm = leader.raft().view().term();
@@ -334,5 +339,13 @@ public final class MapService {
     LogEntry.putSessionless(head, 0, ClientCommand.PUT);
     head.position(LogEntry.OPERATION_PARTS).putInt(KEY.length).put(KEY).putInt(bytes.capacity());
     return new Proposal().set(EntryCodec.COMMAND, head, bytes, 0, bytes.capacity());
+  }
+
+  /** Checks the current map, and the last step that this node has taken as a leader. */
+  public void audit() {
+    MapInvariants.check(map);
+    if (writtenIndex > 0) {
+      MapInvariants.checkStep(writtenFrom, written);
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.MemoryDemand;
 
 /**
@@ -26,6 +27,10 @@ final class PendingWrites {
 
   /** By {@link Request#origin}: the index of the last one, as long as it waits. */
   private final LongLongMap lastOfOrigin = new LongLongMap(0);
+
+  int size() {
+    return queue.size() / FIELDS;
+  }
 
   boolean isEmpty() {
     return queue.isEmpty();
@@ -91,5 +96,21 @@ final class PendingWrites {
 
   private long lastIndex() {
     return queue.get(queue.size() - FIELDS + INDEX);
+  }
+
+  /** Checks the index of origins; returns the bytes of growth of all writes. */
+  long audit(GroupView log) {
+    LongLongMap recounted = new LongLongMap(0);
+    long growthBytes = 0;
+    for (int at = 0; at < queue.size(); at += FIELDS) {
+      recounted.put(queue.get(at + ORIGIN), queue.get(at + INDEX));
+      growthBytes += queue.get(at + GROWTH);
+    }
+    Check.that(recounted.hasSameEntries(lastOfOrigin), "each origin's last write is known");
+    Check.that(
+        isEmpty() || (firstIndex() > log.appliedIndex() && lastIndex() <= log.lastIndex()),
+        "a pending write has an unapplied entry",
+        firstIndex());
+    return growthBytes;
   }
 }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
@@ -298,5 +299,18 @@ public final class RevisionReads {
     admission.finish(reads.request(slot));
     answers.error(reads.request(slot), message);
     reads.remove(slot);
+  }
+
+  void audit() {
+    long firstNanos = Long.MAX_VALUE;
+    for (int i = 1; i < parked.size(); i += 2) {
+      firstNanos = Math.min(firstNanos, parked.get(i));
+    }
+    Check.that(firstNanos == firstEndNanos, "the timer is that of the first parked read");
+    int queued = active.size() + fresh.size() + woken.size() + parked.size() / 2;
+    Check.that(
+        transactions.size() <= queued && (source != null || queued == 0),
+        "each MVCC read is queued at its replica",
+        queued);
   }
 }

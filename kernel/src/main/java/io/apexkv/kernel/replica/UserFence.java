@@ -2,6 +2,7 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 
 /**
@@ -125,5 +126,14 @@ public final class UserFence {
 
   boolean isFenced() {
     return peerMinIndex > reachedIndex;
+  }
+
+  public void audit() {
+    for (int i = 2; i < pending.size(); i++) {
+      Check.that(pending.get(i - 2) <= pending.get(i), "tables leave their grace period in order");
+    }
+    Check.that(
+        pending.isEmpty() || pending.last() == tableIndex,
+        "the newest table is the last to become the minimum");
   }
 }

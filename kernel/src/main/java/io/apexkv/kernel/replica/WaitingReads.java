@@ -1,5 +1,6 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import java.util.Arrays;
 
@@ -114,5 +115,17 @@ final class WaitingReads {
     indexes[place] = index;
     arrivals[place] = arrival;
     slots[place] = slot;
+  }
+
+  void audit() {
+    for (int child = 1; child < size; child++) {
+      Check.that(
+          !before(indexes[child], arrivals[child], (child - 1) / 2),
+          "the heap of reads is in order",
+          child);
+    }
+    for (int i = FIELDS; i < queue.size(); i += FIELDS) {
+      Check.that(queue.get(i - FIELDS) <= queue.get(i), "the queue of reads is in order", i);
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.store.snapshot.Snapshots;
@@ -105,5 +106,10 @@ public final class WriteBudgets {
   /** Counts accepted value bytes; negative when they are applied or discarded. */
   void accepted(int bytes) {
     acceptedBytes += bytes;
+  }
+
+  void audit(long pendingBytes) {
+    Check.that(
+        acceptedBytes == pendingBytes, "accepted bytes are those of pending writes", acceptedBytes);
   }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.route;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -158,6 +159,7 @@ final class ForwardLine {
           || multiKeyWriters.containsKey(last.request.origin)) {
         lost.addFirst(last);
       } else {
+        Check.that(!last.mayBeApplied(), "a write that may be applied is not sent again");
         last.waits();
         waiting.addFirst(last);
       }
@@ -188,5 +190,29 @@ final class ForwardLine {
   /** A connection and a key. If two are equal by chance, a read fails that need not. */
   private static long place(long origin, long keyHash) {
     return 31 * origin + keyHash;
+  }
+
+  /** Checks each request against its queue; returns how many lack their answer. */
+  int audit(LongMap<ForwardedRequest> underWay) {
+    int unanswered = waiting.size();
+    long lastNumber = 0;
+    for (ForwardedRequest each : sent) {
+      Check.that(
+          each.given && each.number > lastNumber, "sent requests stand in the order of sending");
+      Check.that(
+          (underWay.get(each.number) == each) == (!each.answered && !each.refused),
+          "an answer is awaited until it comes",
+          each.number);
+      lastNumber = each.number;
+      unanswered += each.answered ? 0 : 1;
+    }
+    for (ForwardedRequest each : waiting) {
+      Check.that(
+          !each.given && !each.answered && each.frame != KeptFrames.NONE,
+          "a waiting request has its frame, and no leader has it");
+    }
+    Check.that(
+        sent.isEmpty() || !sent.getFirst().answered, "an answered request holds up no timeout");
+    return unanswered;
   }
 }

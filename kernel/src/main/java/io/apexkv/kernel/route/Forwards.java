@@ -5,6 +5,7 @@ import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.NodeState;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
@@ -403,5 +404,21 @@ public final class Forwards implements RequestRerouter {
       kept.remove(forward.frame);
       forward.frame = KeptFrames.NONE;
     }
+  }
+
+  /** Checks the lines and their indexes; returns the number of pending requests. */
+  public long audit() {
+    long pending = 0;
+    for (int i = lines.first(); i >= 0; i = lines.next(i)) {
+      ForwardLine line = lines.valueAt(i);
+      Check.that(
+          line.isEmpty() || busy.get(line.group) == line,
+          "each line with requests is flushed",
+          line.group);
+      pending += line.audit(underWay);
+    }
+    Check.that(
+        underWay.size() <= pending, "answers are awaited only for pending requests", pending);
+    return pending;
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.clients.Admission;
@@ -347,5 +348,26 @@ public final class HeldRequests {
     here.again(held.request, scratch, length);
     releasing = false;
     free.addLast(held);
+  }
+
+  /** Recounts the lanes and the memory; returns the number of held requests. */
+  public long audit() {
+    long requests = 0;
+    long bytes = 0;
+    for (int i = lines.first(); i >= 0; i = lines.next(i)) {
+      Line line = lines.valueAt(i);
+      LongLongMap recounted = new LongLongMap(0);
+      for (ForwardedRequest each : line.requests) {
+        recounted.put(lane(each.request), recounted.get(lane(each.request)) + 1);
+        bytes += each.request.forwarded() ? 0 : kept.memoryBytes(each.frame);
+      }
+      Check.that(
+          !line.requests.isEmpty() && recounted.hasSameEntries(line.ofLane),
+          "the lanes count the held requests",
+          lines.keyAt(i));
+      requests += line.requests.size();
+    }
+    Check.that(bytes == admission.heldBytes(), "held bytes add up", bytes);
+    return requests;
   }
 }

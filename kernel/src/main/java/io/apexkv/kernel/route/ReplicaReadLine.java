@@ -1,5 +1,6 @@
 package io.apexkv.kernel.route;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.clients.PendingReads;
 
@@ -66,6 +67,7 @@ final class ReplicaReadLine {
     for (int i = 0; i < asked; i++) {
       indexes.addLast(index);
     }
+    Check.that(indexes.size() <= slots.size(), "an index confirms only reads that still wait");
     number = 0;
   }
 

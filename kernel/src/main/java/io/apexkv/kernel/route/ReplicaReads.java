@@ -3,6 +3,7 @@ package io.apexkv.kernel.route;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.AnswerOrder;
@@ -231,5 +232,23 @@ public final class ReplicaReads {
 
   private long deadlineNanos(ReplicaReadLine line) {
     return reads.request(line.firstSlot()).startedNanos + patienceNanos;
+  }
+
+  /** Checks the two indexes against the lines. */
+  public void audit() {
+    int asking = 0;
+    for (int i = lines.first(); i >= 0; i = lines.next(i)) {
+      ReplicaReadLine line = lines.valueAt(i);
+      Check.that(
+          line.isEmpty() == (busy.get(line.group) == null),
+          "exactly the lines with reads are flushed",
+          line.group);
+      Check.that(
+          line.number == 0 || underWay.get(line.number) == line,
+          "a READ_INDEX awaits its answer",
+          line.group);
+      asking += line.number == 0 ? 0 : 1;
+    }
+    Check.that(asking == underWay.size(), "a group has one READ_INDEX in flight", asking);
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
@@ -127,6 +128,9 @@ public final class Routes {
       ByteBuffer frame,
       int offset,
       int length) {
+    Check.that(
+        group.raft().isLeader() && !group.raft().leadershipTransfer().holdsRequests(),
+        "only a leader that stays serves requests");
     if ((needsRoom && held.mustWait(group, length))
         || (needsRoom && !request.isCoordinated && held.meetsHold(group, frame, offset, length))
         || held.meetsLock(request, group, frame, offset, length)) {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.swim;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.swim.Opinion.State;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -90,6 +91,10 @@ final class Belief {
     misses++;
     boolean isOver = nowNanos - accusedNanos >= Suspicion.nanos(timing, accuserCount, servers);
     state = isOver && misses >= MISSES_OF_THE_DEAD ? State.DEAD : State.SUSPECT;
+    Check.that(
+        state != State.DEAD || nowNanos - accusedNanos >= timing.minSuspicionNanos(),
+        "a suspect has had its time to refute",
+        server);
   }
 
   /** Takes in what another server says of this one (SWIM, section 4.2). */
@@ -160,5 +165,14 @@ final class Belief {
 
   private long suspectMillis(long nowNanos) {
     return isAccused() ? (nowNanos - accusedNanos) / MILLI : 0;
+  }
+
+  void audit() {
+    Check.that(state == State.ALIVE || isAccused(), "nobody is suspect without an accuser", server);
+    for (int i = 0; i < accuserCount; i++) {
+      for (int other = 0; other < i; other++) {
+        Check.that(accusers[i] != accusers[other], "an accuser counts once", server);
+      }
+    }
   }
 }

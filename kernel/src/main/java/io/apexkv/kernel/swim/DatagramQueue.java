@@ -2,6 +2,7 @@ package io.apexkv.kernel.swim;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
 
 /** Datagrams that wait for the flush. They get their rows then, so all carry the newest beliefs. */
@@ -26,6 +27,7 @@ final class DatagramQueue {
   }
 
   void add(int kind, int receiver, int round, int prober, int target) {
+    Check.that(beliefs.find(receiver) != null, "datagrams go to other known servers", receiver);
     if (size < CAPACITY) {
       kinds[size] = kind;
       receivers[size] = receiver;

@@ -157,4 +157,10 @@ public final class Gossip {
   private boolean hasOpinions() {
     return isRunning && !probes.isDeaf();
   }
+
+  public void audit() {
+    for (int i = 0; i < beliefs.size(); i++) {
+      beliefs.at(i).audit();
+    }
+  }
 }

@@ -3,6 +3,7 @@ package io.apexkv.kernel.swim;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.swim.Opinion.State;
 
@@ -149,6 +150,8 @@ final class Probes {
   }
 
   private void endRound(long nowNanos, Host host) {
+    Check.that(
+        nowNanos - beganNanos >= timing.intervalNanos(), "a target has a whole interval to answer");
     isDeaf |= quietRounds >= ROUNDS_UNTIL_DEAF && beliefs.isAnyHeardSince(beganNanos);
     boolean hasMissed = false;
     for (int i = 0; i < beliefs.size(); i++) {

@@ -3,6 +3,7 @@ package io.apexkv.kernel.transfer;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.store.io.Sectors;
@@ -152,5 +153,16 @@ final class Download {
 
   long nextDeadlineNanos() {
     return askAgainAtNanos;
+  }
+
+  void audit() {
+    Check.that(
+        receivedBytes <= askedBytes && askedBytes <= origin.payloadBytes(),
+        "only requested bytes of the file arrive",
+        receivedBytes);
+    Check.that(
+        leftBytes() == 0 || SnapshotWriter.beginsBlock(receivedBytes),
+        "the next piece begins a block",
+        receivedBytes);
   }
 }

@@ -3,6 +3,7 @@ package io.apexkv.kernel.transfer;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
@@ -81,6 +82,8 @@ final class SnapshotFetch {
       return;
     }
     drop();
+    Check.that(
+        !owesRelease && tables == null, "a fetch begins after the last one has freed its files");
     boolean mayBegin = files.admits(offered) && refusals.allows(nowNanos, group, offered.index());
     sequence = mayBegin ? owner.reserve(group) : 0;
     if (sequence == 0) {
@@ -245,6 +248,9 @@ final class SnapshotFetch {
   }
 
   private void arrived(SnapshotHeader whole) {
+    Check.that(
+        download().leftBytes() == 0 && (tables == null || tables.isWhole()),
+        "a snapshot arrives with all its bytes and tables");
     LsmVersion runs = tables == null ? LsmVersion.none() : tables.runs();
     isEnding = false;
     header = null;
@@ -260,5 +266,19 @@ final class SnapshotFetch {
       return TimerQueue.NONE;
     }
     return tables == null || isEnding ? download().nextDeadlineNanos() : tables.nextDeadlineNanos();
+  }
+
+  void audit() {
+    Check.that(
+        header == null
+            ? !isEnding && !isMakingFile && (tables == null || owesRelease)
+            : !owesRelease,
+        "a dropped fetch only waits to release its file");
+    if (header != null) {
+      Check.that(
+          tables == null || download().leftBytes() == 0,
+          "tables follow the snapshot that names them");
+      download().audit();
+    }
   }
 }

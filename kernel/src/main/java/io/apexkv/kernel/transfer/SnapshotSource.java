@@ -186,6 +186,7 @@ final class SnapshotSource {
     SsTable table = table(request);
     FileId file = table == null ? files.newestFile(request.group()) : table.file();
     long fileOffset = SnapshotWriter.fileOffset(request.offset());
+
     isReading = true;
     if (table == null) {
       pace.used(bytes);

@@ -73,6 +73,10 @@ final class SsTableFetch {
     return download == null ? Progress.WHOLE : Progress.FETCHING;
   }
 
+  boolean isWhole() {
+    return place == runs.tables().size() && !hasFailed;
+  }
+
   private SsTable table() {
     return runs.tables().get(place);
   }

@@ -216,4 +216,8 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
   public long nextDeadlineNanos() {
     return fetch.nextDeadlineNanos();
   }
+
+  public void audit() {
+    fetch.audit();
+  }
 }

@@ -38,9 +38,6 @@ public final class Hunt {
   /** The same without the bug. */
   private final Supplier<MutantLoader> healthy;
 
-  /** With assertions, where its faults are off. */
-  private final Supplier<MutantLoader> asserting;
-
   /**
    * Compiles the bug. Hunts that share a planter must run one after the other.
    *
@@ -51,13 +48,12 @@ public final class Hunt {
     this.scripts = scripts;
     this.jobs = jobs;
     this.progress = progress;
-    boolean blind = mutant.checker().clientVisible();
+    boolean blind = mutant.checker().huntsWithoutAssertions();
     List<Edit> all = mutant.allEdits();
     checksOff = mutant.checker().offWhileHunting();
     boolean imagines = !mutant.checker().offWithout(mutant.families()).isEmpty();
     neededFaults = imagines ? Set.of() : mutant.faultKinds();
-    asserting = planter.prepare(all, false);
-    mutated = blind ? planter.prepare(all, true) : asserting;
+    mutated = planter.prepare(all, blind);
     healthy = planter.prepare(mutant.ground(), blind && !mutant.ground().isEmpty());
   }
 
@@ -154,13 +150,13 @@ public final class Hunt {
     return mutant.onItsPlans(kernel.get().runner());
   }
 
-  /** The first seed that the mutant fails without its faults; with assertions and all checks on. */
+  /** The first seed that the mutant fails without its faults; with all checks on. */
   private Optional<SeedResult> harm(int harmlessSeeds) throws InterruptedException {
     Set<String> faultsOff = mutant.faultKinds();
     Set<String> off = new TreeSet<>(mutant.checker().offWithout(mutant.families()));
     off.add(Checker.SALVAGED.check()); // its drill injects its own faults
     off.add(Checker.ZONE_LOSS.check()); // likewise
-    SeedRunner runner = runner(asserting);
+    SeedRunner runner = runner(mutated);
     SeedSearch.Found found =
         SeedSearch.search(
             seed -> runner.run(seed, faultsOff, off),

@@ -16,7 +16,7 @@ public final class MutantPlans {
    */
   public static Trials.Goal goal(Mutant mutant, MutantCompiler compiler) {
     Checker checker = mutant.checker();
-    boolean blind = checker.clientVisible();
+    boolean blind = checker.huntsWithoutAssertions();
     PlanRunner healthy =
         mutant.ground().isEmpty()
             ? new OwnPlanRunner()

@@ -6,7 +6,7 @@ import java.util.TreeSet;
 
 /**
  * Records one run on a mutant, by the rules of a {@link Hunt}: only the mutant's own checker
- * judges. If that sees only what clients see, the kernel's assertions are off.
+ * judges. The kernel's assertions are off, unless that check needs them.
  */
 public final class MutantRecording {
 
@@ -49,7 +49,7 @@ public final class MutantRecording {
   }
 
   private static SeedRecorder recorder(Mutant mutant, MutantCompiler compiler) {
-    boolean blind = mutant.checker().clientVisible();
+    boolean blind = mutant.checker().huntsWithoutAssertions();
     return mutant.onItsPlans(compiler.loader(mutant.allEdits(), blind).recorder());
   }
 

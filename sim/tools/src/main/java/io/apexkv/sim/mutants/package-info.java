@@ -18,9 +18,8 @@
  *       directed scenario. For a mutant that is declared rare, a kill there is enough.
  *   <li><b>verdict</b>: the result, a row of the kill matrix; {@link
  *       io.apexkv.sim.mutants.HuntResult}.
- *   <li><b>assertions off</b>: some checkers see only what clients see. For them, edits empty
- *       {@link io.apexkv.kernel.base.Check}, so that the kernel's own assertions do not end the run
- *       first.
+ *   <li><b>assertions off</b>: for most checkers, edits empty {@link io.apexkv.kernel.base.Check},
+ *       so that the kernel's own assertions do not end the run first.
  * </ul>
  *
  * <p>Production code has no switch for this. {@link io.apexkv.sim.mutants.MutantCompiler} edits and
