@@ -76,7 +76,7 @@ final class PlantedBugs {
       edit("raft.LeadershipTransfer", "return target != null && holdsRequests;", "return false;");
 
   static final List<Edit> TAKES_OVER_WITHOUT_CONSENT =
-      edit("raft.Takeover", "leader.ballot.isGranted()", "true");
+      edit("raft.Takeover", "count.hasGranted(leader)", "true");
 
   static final List<Edit> GIVES_UP_WITHOUT_A_SUCCESSOR =
       edit(
@@ -119,7 +119,7 @@ final class PlantedBugs {
       edit("raft.CommitRule", "durability == DurabilityMode.STRICT", "true");
 
   static final List<Edit> READS_NOTHING_BACK =
-      edit("raft.Progress", "    return !reading\n", "    return false && !reading\n");
+      edit("raft.Progress", "return readingTerm == NO_READ", "return false");
 
   static final List<Edit> GIVES_NO_PIECES =
       edit(
