@@ -177,8 +177,9 @@ class ScenarioTeethTest {
   private static final MutantInjector PLANTER =
       new MutantInjector(new MutantCompiler(Sources.packaged()));
 
+  /** Assertions are off, because they would find many bugs before the scenario does. */
   private static SeedRunner mutant(List<Edit> bug) {
-    return PLANTER.prepare(bug, false).get().runner();
+    return PLANTER.prepare(bug, true).get().runner();
   }
 
   @ParameterizedTest
