@@ -118,13 +118,13 @@ public final class DirectoryLock implements Closeable {
       if (shared) {
         isLocked = channel.tryLock(0, Long.MAX_VALUE, true) != null;
       } else if (!isLocked) {
-        renewed = RenewedLock.tryLock(channel);
+        renewed = RenewedLock.tryLock(file, channel);
         isLocked = renewed.isPresent();
       }
     } catch (OverlappingFileLockException withinThisProcess) {
       isLocked = false;
     }
-    if (!isLocked || RenewedLock.isContested(channel)) {
+    if (!isLocked || RenewedLock.isContested(file, channel)) {
       throw new HeldException(holder(file));
     }
     if (!shared) {

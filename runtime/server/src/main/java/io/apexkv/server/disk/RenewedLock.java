@@ -9,6 +9,9 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -21,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Another process may get the lock between a loss and the next renewal. It then finds the
  * holder's mark in the file, and {@linkplain #isContested waits}. The holder's renewal fails, so
  * the holder changes the mark, and the other process backs off. After a crash, the mark stays
- * unchanged.
+ * unchanged. A holder that stands still changes nothing either, so the mark also names its process.
  */
 final class RenewedLock implements Closeable {
   private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(20);
@@ -30,6 +33,7 @@ final class RenewedLock implements Closeable {
   private static final int MAX_TEXT_BYTES = 64;
 
   private final FileChannel channel;
+  private final String signature;
 
   /** The first byte, and the rest. Java unlocks before it locks again, so the two take turns. */
   private final @Nullable FileLock[] parts = new FileLock[2];
@@ -37,21 +41,29 @@ final class RenewedLock implements Closeable {
   private long contests;
   private boolean isClosed;
 
-  private RenewedLock(FileChannel channel) {
+  private RenewedLock(FileChannel channel, String signature) {
     this.channel = channel;
+    this.signature = signature;
   }
 
   /** Locks a file until its channel is closed. Empty if another process has locked it. */
-  static Optional<RenewedLock> tryLock(FileChannel channel) throws IOException {
-    RenewedLock lock = new RenewedLock(channel);
+  static Optional<RenewedLock> tryLock(Path file, FileChannel channel) throws IOException {
+    RenewedLock lock = new RenewedLock(channel, signature(ProcessHandle.current(), file));
     return lock.renew() ? Optional.of(lock) : Optional.empty();
   }
 
   /** Whether a file that the caller has just locked has an earlier holder that still runs. */
-  static boolean isContested(FileChannel channel) throws IOException {
+  static boolean isContested(Path file, FileChannel channel) throws IOException {
     String first = text(channel);
-    if (!first.contains(MARK)) {
+    if (!first.matches("(?s)\\d{1,18}" + MARK + ".*")) {
       return false;
+    }
+    ProcessHandle holder =
+        ProcessHandle.of(Long.parseLong(first.substring(0, first.indexOf(MARK))))
+            .filter(process -> process.info().command().isPresent()) // a zombie has none
+            .orElse(null);
+    if (holder != null && first.contains(signature(holder, file))) {
+      return true;
     }
     for (long left = CONTEST_TIMEOUT.dividedBy(RENEWAL_INTERVAL); left > 0; left--) {
       try {
@@ -65,6 +77,12 @@ final class RenewedLock implements Closeable {
       }
     }
     return false;
+  }
+
+  /** Differs for a copy of the file, and for a later process with the same id. */
+  private static String signature(ProcessHandle process, Path file) throws IOException {
+    Object inode = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    return " as %08x\n".formatted((process.info().startInstant() + " " + inode).hashCode());
   }
 
   private static String text(FileChannel channel) throws IOException {
@@ -114,7 +132,8 @@ final class RenewedLock implements Closeable {
 
   private void mark() {
     try {
-      channel.write(US_ASCII.encode(ProcessHandle.current().pid() + MARK + contests + "\n"), 0);
+      channel.write(
+          US_ASCII.encode(ProcessHandle.current().pid() + MARK + contests + signature), 0);
     } catch (IOException full) {
       // Only the renewals protect the lock.
     }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,22 @@ class DirectoryLockTest {
           Thread.sleep(50);
         }
       }
+    } finally {
+      holder.destroyForcibly().waitFor();
+    }
+  }
+
+  /** A holder that stands still renews nothing, as during a long garbage collection. */
+  @Test
+  void aPausedHolderKeepsItsDirectoryButNotACopy(@TempDir Path copy) throws Exception {
+    Process holder = hold(NOT_NATIVE, true);
+    try {
+      assertEquals("locked", holder.inputReader().readLine());
+      assertEquals(
+          0, new ProcessBuilder("sh", "-c", "kill -STOP " + holder.pid()).start().waitFor());
+      assertThrows(DirectoryLock.HeldException.class, () -> DirectoryLock.take(directory));
+      Files.copy(directory.resolve(DirectoryLock.FILE_NAME), copy.resolve(DirectoryLock.FILE_NAME));
+      DirectoryLock.take(copy).close();
     } finally {
       holder.destroyForcibly().waitFor();
     }
