@@ -139,16 +139,28 @@ public final class BackupFile implements Closeable {
    * file, so that no crash leaves the data there.
    */
   public static BackupFile open(String name, InputStream in) throws IOException, StartRefused {
-    FileChannel copy =
-        FileChannel.open(
-            Files.createTempFile("apex-backup-", ".part"),
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE);
+    FileChannel copy;
+    try {
+      copy =
+          FileChannel.open(
+              Files.createTempFile("apex-backup-", ".part"),
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+    } catch (IOException refused) {
+      throw noRoom(name, refused);
+    }
     return open(name, copy, in);
   }
 
-  private static BackupFile open(String name, FileChannel channel, InputStream unread)
+  private static StartRefused noRoom(String name, IOException refused) {
+    return new StartRefused(
+        "%s can't be copied to the temporary directory '%s': %s."
+            .formatted(name, System.getProperty("java.io.tmpdir"), refused.getMessage()),
+        "Set TMPDIR to a directory with room for the backup, or give a regular file.");
+  }
+
+  static BackupFile open(String name, FileChannel channel, InputStream unread)
       throws IOException, StartRefused {
     try {
       return new BackupFile(name, channel, unread);
@@ -377,13 +389,17 @@ public final class BackupFile implements Closeable {
   }
 
   /** Whether so many bytes follow {@link #end}. It waits for those of a stream. */
-  private boolean hasBytes(long more) throws IOException {
+  private boolean hasBytes(long more) throws IOException, StartRefused {
     for (long missing; (missing = more - (channel.size() - end)) > 0; ) {
       byte[] piece = unread.readNBytes((int) Math.min(missing, PIECE_BYTES));
       if (piece.length == 0) {
         return false;
       }
-      FileWrites.write(channel, ByteBuffer.wrap(piece));
+      try {
+        FileWrites.write(channel, ByteBuffer.wrap(piece));
+      } catch (IOException refused) {
+        throw noRoom(name, refused);
+      }
     }
     return true;
   }

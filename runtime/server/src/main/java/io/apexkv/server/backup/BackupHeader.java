@@ -123,7 +123,7 @@ public record BackupHeader(
         && policy.copies() <= Config.MAX_SERVERS
         && policy.deadAfterMillis() >= Policy.MIN_DEAD_AFTER_MILLIS
         && policy.deadAfterMillis() <= Policy.MAX_DEAD_AFTER_MILLIS
-        && !policy.hasObsoleteFlags();
+        && policy.flags() == (policy.crossPartitionTransactions() ? 1 : 0); // no unknown flag
   }
 
   /** The checksum behind each header of a file. It includes the one before, or 0. */

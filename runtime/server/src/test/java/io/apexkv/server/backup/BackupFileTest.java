@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.wire.Configuration;
@@ -19,8 +20,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +33,8 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No damage of a backup goes unnoticed, and no node starts with a part of one. */
@@ -203,5 +208,26 @@ class BackupFileTest {
         assertThrows(StartRefused.class, () -> DataDirectory.open(data(), 1, NEW));
     assertTrue(refused.remedy().contains("restore again into a new directory"), refused::remedy);
     assertThrows(StartRefused.class, () -> DataDirectory.format(data(), NEW, 1, 2));
+  }
+
+  @Test
+  void aPolicyWithAnUnknownFlagIsRefused() {
+    for (int flags = 0; flags < 8; flags++) {
+      Policy policy = new Policy(3, 1000).withFlags(flags);
+      ByteBuffer bytes = new BackupHeader(OLD, Instant.EPOCH, 1, 0, 0, policy).encode();
+      assertEquals(flags < 2, BackupHeader.decode(bytes) != null, "flags " + flags);
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aStreamThatFindsNoRoomNamesTheTemporaryDirectory() throws IOException {
+    try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE);
+        InputStream in = Files.newInputStream(file())) {
+      StartRefused refused =
+          assertThrows(StartRefused.class, () -> BackupFile.open("a pipe", full, in));
+      assertTrue(refused.remedy().contains("TMPDIR"), refused::toString);
+      assertFalse(full.isOpen(), "closing deletes the copy");
+    }
   }
 }
