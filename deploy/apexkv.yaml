@@ -13,7 +13,7 @@ cross-partition-transactions: true  # permanent
 nodes:
   1:
     bind: 10.0.0.1
-    # cluster: ID  # from /v1/cluster; needed before a second server joins
+    # cluster: ID  # from /v1/cluster; needed before a server joins
   2:
     bind: 10.0.0.2
   3:

@@ -1,6 +1,7 @@
 package io.apexkv.admin.bootstrap;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -84,8 +85,9 @@ final class SecondClusterCheck {
   }
 
   /**
-   * A member that could found a second cluster, if after this join the servers that it does not
-   * list could keep a partition alive.
+   * A member that could found a second cluster, if this join grows the cluster beyond its list. A
+   * founder's successor at another address counts only if such servers could keep a partition
+   * alive.
    *
    * @param founders the {@link NodeSettings#bootstrapPeers} of each member that has answered
    */
@@ -108,7 +110,8 @@ final class SecondClusterCheck {
       int outside = members.size() - inside.size() + 1;
       if (mayFound
           && !listed.contains(address)
-          && 2 * outside >= Math.min(listed.size(), map.policy().copies())) {
+          && (members.size() >= listed.size()
+              || 2 * outside >= Math.min(listed.size(), map.policy().copies()))) {
         return Optional.of(member);
       }
     }
@@ -119,16 +122,47 @@ final class SecondClusterCheck {
     return map.servers().stream().filter(ServerRow::isMember).toList();
   }
 
-  /** Refuses a sole founder whose options could found its grown cluster again. */
+  /** Refuses a founder whose options could found its grown cluster again. */
   static void beforeStart(NodeSettings settings, Superblock stored) throws StartRefused {
-    boolean hasGrown =
+    boolean hasChanged =
         JoinFiles.isComplete(settings.dataDirectory())
             || stored.voters().stream().anyMatch(one -> one.cameLater() && !one.isGone());
-    if (settings.bootstrapPeers().size() == 1 && hasGrown) {
+    int listed = settings.bootstrapPeers().size();
+    if (hasChanged && (listed == 1 || (listed > 1 && isLastChance(settings)))) {
       throw new StartRefused(
-          "--bootstrap lists no other server, but this node's cluster has grown. If the node lost"
-              + " its directory, it would found a second cluster.",
+          "this node's cluster has grown, and no founder runs with --cluster. If the founders lost"
+              + " their directories, --bootstrap would found a second cluster.",
           "Add --cluster " + stored.cluster() + ".");
     }
+  }
+
+  /**
+   * Whether the cluster has more members than founders, and all other founders say that they may
+   * found it again. A silent one may have --cluster, so at most one founder is kept from starting.
+   */
+  private static boolean isLastChance(NodeSettings settings) {
+    NodeDialer dialer = NodeDialer.of(settings.tls());
+    List<String> listed = settings.bootstrapPeers();
+    List<AdminClient> others =
+        AdminClient.fanOut(
+                listed,
+                at ->
+                    Optional.of(new AdminClient(dialer, at, PeerState.PATIENCE))
+                        .filter(peer -> mayFound(peer, listed.size())))
+            .stream()
+            .flatMap(Optional::stream)
+            .toList();
+    return others.size() == listed.size() - 1
+        && others
+            .getFirst()
+            .tryCall(NodeConnection::map)
+            .filter(report -> members(report.map()).size() > listed.size())
+            .isPresent();
+  }
+
+  private static boolean mayFound(AdminClient peer, int founders) {
+    return peer.tryInfo()
+        .filter(info -> info.list("bootstrap_peers").size() == founders)
+        .isPresent();
   }
 }

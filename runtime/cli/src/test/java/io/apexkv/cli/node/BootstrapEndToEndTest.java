@@ -173,6 +173,27 @@ class BootstrapEndToEndTest {
     }
   }
 
+  @Test
+  @Timeout(240)
+  void oneOfSeveralFoundersOfAGrownClusterMustKeepItsPin() throws Exception {
+    configure();
+    resolve("node1", "node2", "node3");
+    String two = "node1:%d:1,node2:%d:2".formatted(ports.get(0), ports.get(1));
+    start(1, "--peers", two);
+    start(2, "--peers", two);
+    await(1, "peer connected");
+    start(1, "--peers", two, pin());
+    await(1, "peer connected");
+    start(3);
+    await(3, "peer connected");
+    apex("ring", "--wait");
+
+    start(2, "--peers", two);
+    await(2, "peer connected");
+    start(1, "--peers", two);
+    assertRefusedWithoutPin(1);
+  }
+
   private ClusterId cluster() {
     return SuperblockPaths.peek(data(1)).orElseThrow().cluster();
   }
