@@ -9,7 +9,12 @@ if [ -n "${TMPDIR:-}" ] && ! { [ -d "$TMPDIR" ] && [ -w "$TMPDIR" ]; }; then uns
 
 # The number of a closed stream would go to the next file that is opened, and what is printed into that.
 if ! true 3<&0; then exec </dev/null; fi 2>/dev/null
-if ! true 3>&1; then exec >/dev/null; fi 2>/dev/null
+if ! true 3>&1; then
+  case ${1:-} in
+  backup | export) exec 1</dev/null ;; # writes fail, so that no data vanishes
+  *) exec >/dev/null ;;
+  esac
+fi 2>/dev/null
 if ! true 3>&2; then exec 2>/dev/null; fi
 
 if [ -z "${HOME:-}" ]; then

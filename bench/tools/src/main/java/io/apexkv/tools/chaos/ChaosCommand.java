@@ -49,8 +49,8 @@ import picocli.CommandLine.Option;
       "0:The history is linearizable, and enough happened. With --servers: it is linearizable, and"
           + " no acknowledged write is lost.",
       "1:The history is not linearizable, or the check did not finish in time. Or too"
-          + " little happened, a node exited unexpectedly, or the cluster did not recover."
-          + " The message says which.",
+          + " little happened, a node exited unexpectedly, the cluster did not recover, or keys"
+          + " of the run are left in it. The message says which.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {

@@ -137,7 +137,7 @@ final class ManualNemesis implements Nemesis {
     return true;
   }
 
-  private void deleteKeys(Invoker invoker) throws InterruptedException {
+  void deleteKeys(Invoker invoker) throws InterruptedException {
     Queue<ByteString> keys = new ConcurrentLinkedQueue<>(shared);
     keys.addAll(newKeys.attempted());
     try (TaskGroup tasks = new TaskGroup()) {
@@ -169,7 +169,7 @@ final class ManualNemesis implements Nemesis {
     }
     if (keysLeft.get() > 0) {
       String left = ChaosReport.number(keysLeft.get());
-      report.note(left + " keys that begin with '" + prefix + "' could not be deleted");
+      report.fail(left + " keys that begin with '" + prefix + "' could not be deleted");
     }
     report.fields.add("seconds", TimeUnit.NANOSECONDS.toSeconds(endNanos - run.beganNanos()));
     report.fields.add("acknowledged", acknowledged).add("silences", outageNanos);

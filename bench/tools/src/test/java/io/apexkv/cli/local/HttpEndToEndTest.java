@@ -205,14 +205,10 @@ class HttpEndToEndTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), httpPort(leader)), 0);
     other.start();
     try {
-      String again = apex("up", "--admin=false");
+      String again = apex("up");
       assertTrue(again.contains("not on node " + leader), again);
       String logged = apex("logs", "" + leader, "-n", "1000");
       assertTrue(logged.contains("no HTTP: port " + httpPort(leader)), logged);
-      assertFalse(
-          NodeOptions.of(LocalCluster.read(new ClusterFiles(directory)).nodeOptions())
-              .http()
-              .admin());
     } finally {
       other.stop(0);
     }
@@ -250,6 +246,16 @@ class HttpEndToEndTest {
     while (!line.contains("\"key\":\"seen:last\"")) {
       line = watched.next();
     }
+  }
+
+  @Test
+  @Order(7)
+  void upSavesAnOptionOfHttp() throws Exception {
+    apex("up", "--admin=false");
+    assertFalse(
+        NodeOptions.of(LocalCluster.read(new ClusterFiles(directory)).nodeOptions())
+            .http()
+            .admin());
   }
 
   private void assertServes(int node) throws Exception {

@@ -121,7 +121,7 @@ class ReleasedDataTest {
       ApexRun.on(local(), "up", "--ports", Ports.someFree(1).toString(), "--timeout", "240")
           .ended(0);
       ApexRun.on(local(), "import --keyspace etcd", directory.resolve("snapshot").toString())
-          .ended(0);
+          .ended(archive.startsWith("346aca25/") ? 2 : 0); // 0.2.0 saved no users
     } else if (!Files.exists(directory.resolve("campaign"))) {
       requireKeys(start(), expected);
     }

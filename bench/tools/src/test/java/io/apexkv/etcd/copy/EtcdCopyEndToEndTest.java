@@ -369,11 +369,12 @@ class EtcdCopyEndToEndTest {
   }
 
   @Test
-  void aSnapshotWithoutARecordOfUsersIsImportedWithAWarning() throws Exception {
+  void aSnapshotWithoutARecordOfUsersIsAnIncompleteCopy() throws Exception {
     assertFalse(load("known").ended(0).says("authentication is disabled"));
     Path file = Files.createFile(place.resolve("old.db"));
     EtcdCopier.save(client::submit, Optional::empty, _ -> false, "known", file, (_, _, _) -> {});
-    apex("import", file.toString(), "--keyspace=old").ended(0).said("authentication is disabled");
+    apex("import", file.toString(), "--keyspace=old").ended(2).said("authentication is disabled");
+    apex("import", file.toString(), "--keyspace=accepted", "--allow-missing-users").ended(0);
   }
 
   @Test

@@ -18,7 +18,7 @@ public final class RecordOptions {
       description =
           "Records all inputs of the node, for 'apex replay'. If FILE exists, it is kept, and the"
               + " node records to FILE.2, FILE.3 and so on. 'up' records to FILE.node-1 and so on,"
-              + " for the nodes that it starts now.")
+              + " until a node's next start.")
   private @Nullable Path file;
 
   @Option(

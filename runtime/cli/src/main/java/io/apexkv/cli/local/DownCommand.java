@@ -15,6 +15,7 @@ import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
+import io.apexkv.server.disk.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       "0:No node runs any more.",
-      "1:You answered no, and nothing was done.",
+      "1:A node still runs, or you answered no. Nothing was deleted.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -130,8 +131,25 @@ public final class DownCommand extends ApexCommand {
                       "had to be killed: it did not stop in " + timeoutSeconds + " s")
                   : "stopped"));
     }
+    for (ClusterFiles files : clusters) {
+      requireUnused(files);
+    }
     if (stopped.isEmpty()) {
       screen.say("No node was running.");
+    }
+  }
+
+  /** A node may have been started by hand, have lost its pid file, or hang on its disk. */
+  private static void requireUnused(ClusterFiles files) throws IOException {
+    for (int node : files.nodeDirectories()) {
+      try (DirectoryLock _ = DirectoryLock.share(files.data(node))) {
+        // No node has the lock.
+      } catch (DirectoryLock.HeldException held) {
+        throw new UserMistake(
+            ExitCodes.FAILED,
+            held.getMessage() + " still uses " + ClusterFiles.shown(files.data(node)) + ".",
+            "Nothing was deleted. Stop that process, and try again.");
+      }
     }
   }
 

@@ -27,7 +27,6 @@ import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;
 import io.apexkv.console.shell.FileProblem;
-import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClusterLevel;
@@ -52,7 +51,7 @@ import picocli.CommandLine.Option;
       "A cluster with disk format 1 is migrated first; see docs/guides/upgrading.md.",
       "",
       "Node options, such as --memory, are saved for every later start, in the file 'cluster' in"
-          + " DIR. To change one, give it again, then run: ./apex restart all. --nodes and"
+          + " DIR. To change one, give it again: running nodes then restart in turn. --nodes and"
           + " --groups can't change.",
       "",
       "--add joins a new node to the cluster. Replicas are rebalanced in the"
@@ -149,8 +148,7 @@ public final class UpCommand extends ApexCommand {
             "The saved --hold-level %d is too low for this version. The cluster rises to level %d, and can't be rolled back to a version before 0.3.0."
                 .formatted(before.offeredLevel(), cluster.offeredLevel()));
       }
-      boolean hasNewSettings = before != null && !before.equals(cluster);
-      if (hasNewSettings && !isRunning(files, cluster)) {
+      if (before != null && !before.equals(cluster) && !isRunning(files, cluster)) {
         etcd.stop(); // the nodes' ports or TLS may have changed
       }
       List<Started> started = startMissing(files, cluster, screen);
@@ -161,10 +159,15 @@ public final class UpCommand extends ApexCommand {
         view = await(files, cluster, started, (result, available) -> "");
       }
       AdminBootstrap.addIfMissing(files, cluster, view.answering());
-      boolean allStarted = started.size() == cluster.nodes();
       cluster = cluster.retain(view::expects);
       stopThoseOut(files);
       NewCluster.requireData(files, cluster, dir); // only now: replacing a node needs the others
+      List<Integer> outdated = lackingOptions(files, cluster, plan, started);
+      if (!outdated.isEmpty()) {
+        new RollingRestart(files, cluster, dir, recording, timeoutSeconds, screen)
+            .run(ClusterView.of(files, cluster, RollingRestart.LOOK_PATIENCE), outdated);
+        view = await(files, cluster, List.of(), (result, available) -> "");
+      }
       for (int i = 0; i < add.count(); i++) {
         cluster = add.join(files, cluster, view);
         int node = cluster.ids().getLast();
@@ -175,19 +178,27 @@ public final class UpCommand extends ApexCommand {
       transactions.apply(view.answering(), Duration.ofSeconds(timeoutSeconds));
       int startedNodes = (int) started.stream().map(Started::node).filter(view::expects).count();
       etcd.run(cluster, Duration.ofSeconds(timeoutSeconds), screen);
-      new Welcome(files, dir, screen).print(cluster, view, startedNodes, System.nanoTime() - began);
-      if (hasNewSettings && !allStarted) {
-        screen.say("");
-        String kept =
-            "The new settings apply to nodes that start from now on. To apply them to all:"
-                + " "
-                + ShellLine.apex()
-                + " restart all"
-                + dir.toPaste();
-        screen.paragraph(kept);
-      }
+      new Welcome(files, dir, screen)
+          .print(cluster, view, startedNodes + outdated.size(), System.nanoTime() - began);
       return ExitCodes.OK;
     }
+  }
+
+  /** The nodes that already ran, and without a given option. The saved settings may be newer. */
+  private List<Integer> lackingOptions(
+      ClusterFiles files, LocalCluster cluster, ClusterPlan plan, List<Started> started)
+      throws IOException {
+    List<Integer> nodes = new ArrayList<>();
+    for (int node : cluster.ids()) {
+      List<String> given = new ArrayList<>(NodeOptions.arguments(plan.nodeOptions()));
+      given.addAll(recording.arguments(node));
+      NodeProcess process = files.pid(node).living();
+      if (process != null && !process.arguments().containsAll(given)) {
+        nodes.add(node);
+      }
+    }
+    nodes.removeAll(started.stream().map(Started::node).toList());
+    return nodes;
   }
 
   private EtcdReconciler etcdStart(ClusterFiles files) throws IOException {
@@ -239,9 +250,14 @@ public final class UpCommand extends ApexCommand {
     Predicate<ClusterView> isReady =
         view ->
             catchUp.isDone(view.serving()) && !(startedAll && view.isBelow(cluster.offeredLevel()));
-    return isReady.test(result.view())
-        ? result.view()
-        : new HealthWait(files, cluster, Screen.of(spec)).await(started, left, isReady).view();
+    if (!isReady.test(result.view())) {
+      result = new HealthWait(files, cluster, Screen.of(spec)).await(started, left, isReady);
+    }
+    if (result.died() != null || !result.view().health().isAvailable()) {
+      throw new FailedStart(files, dir, (ended, available) -> "")
+          .explain(started, result, timeoutSeconds);
+    }
+    return result.view();
   }
 
   /** A node that left while it was down may never hear of it, because nobody dials it any more. */

@@ -100,7 +100,7 @@ public record NodeProcess(long pid, String birth) {
   }
 
   /** Its command line; empty if the system hides it. On Linux, Java omits a long one. */
-  List<String> arguments() {
+  public List<String> arguments() {
     try {
       return List.of(Files.readString(proc(pid + "/cmdline")).split("\0", -1));
     } catch (IOException noProcfs) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     exitCodeList = {
       "0:All reachable servers serve the keyspace.",
-      MapCommand.NOT_CHANGED_TEXT,
+      "1:The change timed out, or too few servers run for the keyspace's quorums.",
       MapCommand.NO_ANSWER_TEXT,
       MapCommand.REFUSED_TEXT
     },
@@ -175,6 +175,9 @@ final class KeyspaceCreateCommand extends MapCommand {
     sentences.add("With skewed clocks, the first of two successive writes may win.");
     sentences.add("To use it: " + pasted("cli --keyspace " + name));
     say(census.keyspace(name).facts(), sentences);
+    if (!hasQuorums) {
+      fail();
+    }
   }
 
   /** The servers that answer, but do not serve the keyspace yet. */

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       ExitCodes.OK_TEXT,
-      "1:With --wait: rebalancing did not finish in time.",
+      "1:With --wait: rebalancing did not finish in time, or a new server did not start.",
       MapCommand.NO_ANSWER_TEXT,
       ExitCodes.WRONG_USE_TEXT
     },
@@ -93,6 +93,9 @@ public final class RingCommand extends MapCommand {
           .ifPresent(
               row -> sentences.add("Server " + row.id() + " gets its share when it answers."));
       say(ring.facts(), sentences);
+    }
+    if (waits && new Outlook(census).silentNewcomer().isPresent()) {
+      fail();
     }
   }
 

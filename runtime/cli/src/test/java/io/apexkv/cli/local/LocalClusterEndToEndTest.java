@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -207,5 +208,41 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
       }
     }
     throw new AssertionError("no node runs");
+  }
+
+  @Test
+  @Tag("full")
+  @Tag("long")
+  void upAppliesOptionsToRunningNodesAndDownFindsOneWithoutAPidFile() throws Exception {
+    apex("up --memory 128m", "--ports", Ports.someFree(1).toString()).ended(0);
+    assertFalse(apex("up --memory 128m").ended(0).says("restarted"));
+    apex("up --memory 160m").ended(0).said("node 1 restarted");
+    NodeProcess node = Objects.requireNonNull(files().pid(1).living());
+    assertTrue(node.arguments().contains("--memory=160m"));
+
+    files().pid(1).forget();
+    try {
+      apex("down --wipe --yes").ended(1).said("process " + node.pid() + " still uses");
+      assertTrue(files().hasData(1));
+    } finally {
+      files().pid(1).write(node);
+    }
+  }
+
+  @Test
+  @Tag("full")
+  @Tag("long")
+  void upRestartsInTurnAndRingAndKeyspaceCreateFailWithoutTheirServers() throws IOException {
+    apex("up --memory 128m", "--ports", Ports.someFree(3).toString()).ended(0);
+    apex("up --memory 160m").ended(0).printed("node 1 restarted", "node 3 restarted");
+    String address = "--address=127.0.0.1:" + Ports.someFree(1);
+    String join = "--join=" + cluster("apex").address(1);
+    ApexRun.apex("format", join, address, directory.resolve("unstarted").toString()).ended(0);
+    apex("ring --wait --timeout 20").ended(1).said("gets its share when it answers");
+
+    apex("keyspace create all --kind quorum --read 1 --write 3").ended(0);
+    apex("kill 3").ended(0);
+    apex("cli PUT a 1").ended(0);
+    apex("keyspace create all --kind quorum --read 1 --write 3").ended(1).said("exists already");
   }
 }

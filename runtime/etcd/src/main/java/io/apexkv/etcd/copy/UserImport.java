@@ -32,7 +32,6 @@ final class UserImport {
 
   private final EtcdCopier.UserWriter writer;
   private final List<String> warnings = new ArrayList<>();
-  private boolean hasNothingToCopy;
 
   UserImport(EtcdCopier.UserWriter writer) {
     this.writer = writer;
@@ -44,15 +43,14 @@ final class UserImport {
 
   /** Whether the source may have users or passwords that were not copied. */
   boolean isIncomplete() {
-    return !warnings.isEmpty() && !hasNothingToCopy;
+    return !warnings.isEmpty();
   }
 
   void copy(EtcdSource source, int keyspace, Precondition precondition) throws IOException {
     EtcdAuth auth = source.auth();
     if (auth == null) {
-      hasNothingToCopy = !source.mayHideUsers();
       warnings.add(
-          hasNothingToCopy
+          !source.mayHideUsers()
               ? "The snapshot has no record of users, as in version 0.2.0, so authentication is"
                   + " disabled. If the source had users, add them again, and run 'etcdctl auth"
                   + " enable'."

@@ -248,7 +248,7 @@ public final class CheckCommand implements Callable<Integer> {
         return new FileReport.Skipped(name);
       }
       HistoryReader reader = HistoryReader.of(TextInput.requireValid(text));
-      if (!file.named() && !reader.looksLikeHistory()) {
+      if (!file.named() && !HistoryFiles.mustBeHistory(file.path()) && !reader.looksLikeHistory()) {
         return new FileReport.Skipped(name);
       }
       ParsedHistory reading =

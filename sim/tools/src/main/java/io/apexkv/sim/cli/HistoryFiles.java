@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -48,10 +49,11 @@ final class HistoryFiles {
     if (path.equals(PathOrDashConverter.DASH) || !Files.isDirectory(path)) {
       return new Argument(path, List.of(new Found(path, true)), Optional.empty());
     }
-    try (Stream<Path> paths = Files.walk(path)) {
+    try (Stream<Path> paths = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
       List<Found> files =
           paths
-              .filter(Files::isRegularFile)
+              .filter(
+                  file -> Files.isRegularFile(file) || (mustBeHistory(file) && !Files.exists(file)))
               .filter(file -> !isHidden(path.relativize(file)))
               .sorted()
               .map(file -> new Found(file, false))
@@ -93,6 +95,11 @@ final class HistoryFiles {
 
   static boolean hasNameOfHistory(Path path) {
     return String.valueOf(path.getFileName()).matches("history.*|.*\\.(jsonl|edn)(\\.\\w+)?");
+  }
+
+  /** Whether a file in a folder is never skipped. Jepsen also writes other EDN files. */
+  static boolean mustBeHistory(Path path) {
+    return String.valueOf(path.getFileName()).matches("(.*\\.jsonl|history.*\\.edn)(\\.gz)?");
   }
 
   /** What an exception says to a user. */

@@ -39,7 +39,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:All scenarios passed with their expected traces.",
-      "1:A scenario failed, its trace differs, or a file could not be written.",
+      "1:A scenario failed, ended before one of its faults, or has another trace. Or a file could"
+          + " not be written.",
       "64:Invalid option, name or scenario file.",
       "70:A bug in ApexKV. Please report the printed trace."
     },
@@ -117,22 +118,23 @@ public final class ScenarioCommand implements Callable<Integer> {
       line.getOut().flush();
       return ALL_GOOD;
     }
-    all.forEach(one -> warnOfLateFaults(line, one));
-    if (page.isPageWanted() || page.isMutantWanted()) {
-      requireOne(line, all);
-    }
-    if (page.isMutantWanted()) {
-      return runMutant(line, all.getFirst(), off) ? ALL_GOOD : SOME_BAD;
-    }
-    return runAll(line, all, off) ? ALL_GOOD : SOME_BAD;
-  }
-
-  private static void warnOfLateFaults(CommandLine line, ChosenScenario one) {
-    if (!one.scenario().plan().lateFaults().isEmpty()) {
+    List<ChosenScenario> incomplete = all.stream().filter(ScenarioCommand::skipsFaults).toList();
+    for (ChosenScenario one : incomplete) {
       Paragraph.warn(
           line.getErr(),
           one.name() + " has faults that begin too late to be injected. Raise its 'safety'.");
     }
+    if (page.isPageWanted() || page.isMutantWanted()) {
+      requireOne(line, all);
+    }
+    boolean passed =
+        page.isMutantWanted() ? runMutant(line, all.getFirst(), off) : runAll(line, all, off);
+    return passed && incomplete.isEmpty() ? ALL_GOOD : SOME_BAD;
+  }
+
+  /** The shrinker may end a run before a fault on purpose. */
+  private static boolean skipsFaults(ChosenScenario one) {
+    return !one.scenario().plan().lateFaults().isEmpty() && !one.text().contains("Shrunk from ");
   }
 
   /** A page shows a plan, in which all is recorded; a script has a trace. */

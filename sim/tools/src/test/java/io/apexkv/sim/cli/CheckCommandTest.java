@@ -344,4 +344,16 @@ class CheckCommandTest {
     }
     return begin.toString() + end;
   }
+
+  @Test
+  void aFolderDoesNotPassWithAnEmptyHistoryOrABadOneBehindALink() throws IOException {
+    Path inner = Files.createDirectories(folder.resolve("a"));
+    Files.writeString(inner.resolve("good"), GOOD);
+    Path other = Files.createDirectories(folder.resolve("b"));
+    Files.writeString(other.resolve("bad"), BAD);
+    Files.createSymbolicLink(inner.resolve("link"), other);
+    assertEquals(1, check(inner));
+    Files.writeString(inner.resolve("history.jsonl"), "");
+    assertEquals(3, check(inner));
+  }
 }

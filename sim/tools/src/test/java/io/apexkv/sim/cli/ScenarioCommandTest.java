@@ -254,4 +254,21 @@ final class ScenarioCommandTest {
         err.toString().contains(file + ":3: found 'leeder', expected a condition: leader, no"),
         err::toString);
   }
+
+  @Test
+  void aFaultThatIsNeverInjectedFailsUnlessTheShrinkerLeftIt() throws IOException {
+    String plan = "\n\nsafety 1s\nfault crash on leader from 2s until 3s\n";
+    assertEquals(ScenarioCommand.SOME_BAD, run(file("# Late." + plan)));
+    assertTrue(err.toString().contains("begin too late"), err::toString);
+    assertEquals(
+        ScenarioCommand.ALL_GOOD, run(file("# Shrunk from seed 1." + plan)), out::toString);
+  }
+
+  @Test
+  void noBundledScenarioHasSuchAFault() {
+    CommandLine line = new CommandLine(new ScenarioCommand());
+    for (String name : ScenarioFiles.names()) {
+      assertTrue(ChosenScenario.of(line, name).scenario().plan().lateFaults().isEmpty(), name);
+    }
+  }
 }
