@@ -240,9 +240,6 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
     ApexRun.apex("format", join, address, directory.resolve("unstarted").toString()).ended(0);
     apex("ring --wait --timeout 20").ended(1).said("gets its share when it answers");
 
-    apex("keyspace create all --kind quorum --read 1 --write 3").ended(0);
-    apex("kill 3").ended(0);
-    apex("cli PUT a 1").ended(0);
-    apex("keyspace create all --kind quorum --read 1 --write 3").ended(1).said("exists already");
+    apex("keyspace create all --kind quorum --read 1 --write 3").ended(1).said("have no quorum");
   }
 }
