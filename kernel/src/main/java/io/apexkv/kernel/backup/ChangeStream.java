@@ -4,6 +4,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
@@ -79,6 +80,12 @@ public final class ChangeStream {
       done += bytes;
       backlogBytes += bytes;
     }
+    checkChunks();
+  }
+
+  private void checkChunks() {
+    int needed = backlogBytes == 0 ? 0 : Math.ceilDiv(start + backlogBytes, memory.chunkBytes());
+    Check.that(chunks.size() == needed, "a stream holds just the chunks of its backlog", needed);
   }
 
   public int backlogBytes() {
@@ -98,6 +105,7 @@ public final class ChangeStream {
         start = 0;
       }
     }
+    checkChunks();
   }
 
   public boolean isClosed() {

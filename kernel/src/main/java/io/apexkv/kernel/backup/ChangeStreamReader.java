@@ -75,6 +75,10 @@ public final class ChangeStreamReader {
     long group = buffer.getShort(at + ChangeStream.GROUP_AT);
     long version = buffer.getLong(at + ChangeStream.VERSION_AT);
     Capture capture = Objects.requireNonNull(captures.get(group));
+    Check.that(
+        version >= capture.version || buffer.get(at) == ChangeStream.LOST,
+        "changes come in log order",
+        version);
     if (buffer.get(at) == ChangeStream.ITEM) {
       item.set(buffer, at + ChangeStream.HEADER_BYTES);
       capture.listener.changed(version, item);

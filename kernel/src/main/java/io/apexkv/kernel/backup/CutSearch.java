@@ -1,5 +1,6 @@
 package io.apexkv.kernel.backup;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
@@ -135,6 +136,8 @@ public final class CutSearch {
         }
         return;
       }
+      Check.that(
+          now.confirmedRound() > then.confirmedRound(), "a quorum has answered since the cut");
     }
     phase = Phase.FOUND;
   }

@@ -100,6 +100,9 @@ public final class ConnectionPermissions {
   public void audit() {
     Check.that(!hasRevokedNeedlessly, "a connection is closed only if it loses a permission");
     Check.that(table == users.table(), "connections follow the newest user table");
+    if (table != null) {
+      table.audit();
+    }
     admission.forEachClient(
         each -> {
           Permissions granted = each.isRevoked ? Permissions.NONE : permissionsOf(each.who);

@@ -404,7 +404,7 @@ public final class WatchService implements CommandHandler {
     visitor.accept("watches in quotas", charged);
   }
 
-  /** Checks the quota counters against the watches and their limits. */
+  /** Checks the quota counters against the watches and their limits, and the histories. */
   public void audit() {
     LongLongMap recounted = new LongLongMap(0);
     int limit = knobs.get(Knob.NODE_WATCHES);
@@ -423,5 +423,6 @@ public final class WatchService implements CommandHandler {
     }
     Check.that(count == total && total <= limit, "a node counts and limits its watches", count);
     Check.that(recounted.hasSameEntries(countsOfShares), "each caller's watches add up");
+    histories.audit();
   }
 }

@@ -211,8 +211,13 @@ public final class Outbox {
 
   /** Whether forwarded requests and answers must wait, or they could overtake those in a tunnel. */
   public boolean holdsForwards(int peer) {
-    Tunnel tunnel = slotOf(peer).tunnel;
+    Tunnel tunnel = tunnel(peer);
     return tunnel != null && tunnel.isDraining;
+  }
+
+  @Nullable
+  Tunnel tunnel(int peer) {
+    return slotOf(peer).tunnel;
   }
 
   /** The connection is gone; what was not emitted is void. */
@@ -316,6 +321,7 @@ public final class Outbox {
   public int begin(
       int peer, int kind, long group, long sender, long receiver, long term, int bodyBytes) {
     Check.that(open == null, "one frame is written at a time");
+    Check.that(!(Tunnel.isOrdered(kind) && holdsForwards(peer)), "no forward overtakes a tunnel");
     Slot slot = slotOf(peer);
     Slot carrier = carrierOf(slot);
     int envelopeBytes = carrier == slot ? 0 : ENVELOPE_BYTES;
@@ -382,6 +388,7 @@ public final class Outbox {
     }
     PeerFrame.seal(chunk(slot), slot.used, length, crc);
     slot.used += length;
+    Check.that(slot.used <= slot.creditBytes, "frames stay within the credit", slot.used);
     open = null;
   }
 
@@ -437,5 +444,13 @@ public final class Outbox {
       }
     }
     return unknown;
+  }
+
+  void audit() {
+    Check.that(peers.length == slots.size() && !unknown.isUp, "each connected peer has a slot");
+    for (Slot slot : slots) {
+      Check.that(slotOf(slot.peer).equals(slot), "the list of peers leads to their slots");
+      Check.that(slot.isUp || slot.chunk == null, "only a connection holds a chunk", slot.peer);
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Streams;
@@ -52,6 +53,10 @@ public final class PeerLinks implements PeerReceiver {
     long silentTicks;
 
     int lastRelay;
+
+    /** Ordered frames of ended tunnels that are neither acknowledged nor reported as lost. */
+    long framesInDoubt;
+
     @Nullable Tunnel opening;
     @Nullable Tunnel tunnel;
 
@@ -300,6 +305,7 @@ public final class PeerLinks implements PeerReceiver {
       outbox.markStale(link.peer);
     }
     route(link, tunnel);
+    link.framesInDoubt = 0; // the listener learns of the new path
     if (oldBoot == claim.bootId()) {
       listener.rerouted(link.peer, oldBoot);
       return;
@@ -320,6 +326,7 @@ public final class PeerLinks implements PeerReceiver {
       return;
     }
     Tunnel tunnel = link.tunnel;
+    tunnel.acknowledged = header.received();
     int kind = frame.capacity() < PeerFrame.HEADER_BYTES ? 0 : PeerFrame.kind(frame, 0);
     long expected = tunnel.received + (Tunnel.isOrdered(kind) ? 1 : 0);
     if (header.sent() > expected) {
@@ -348,6 +355,7 @@ public final class PeerLinks implements PeerReceiver {
   /** Ends a tunnel in which frames may have been lost. */
   private void abort(Link link) {
     route(link, null);
+    link.framesInDoubt = 0;
     if (outbox.isDirect(link.peer)) {
       listener.rerouted(link.peer, link.directBoot);
     } else {
@@ -356,6 +364,7 @@ public final class PeerLinks implements PeerReceiver {
   }
 
   private void route(Link link, @Nullable Tunnel tunnel) {
+    link.framesInDoubt += link.tunnel == null ? 0 : link.tunnel.sent - link.tunnel.acknowledged;
     link.tunnel = tunnel;
     outbox.route(link.peer, tunnel);
     traces.add(Trace.PEER_RELAYED, 0, link.peer, tunnel == null ? 0 : tunnel.relay);
@@ -385,5 +394,23 @@ public final class PeerLinks implements PeerReceiver {
       links.put(peer, link);
     }
     return link;
+  }
+
+  /** Checks the links against the outbox. */
+  public void audit() {
+    outbox.audit();
+    for (int i = links.first(); i >= 0; i = links.next(i)) {
+      Link link = links.valueAt(i);
+      Tunnel tunnel = link.tunnel;
+      boolean isDirect = outbox.isDirect(link.peer);
+      Check.that(link.framesInDoubt == 0, "a tunnel's frames arrive, or are reported as lost");
+      Check.that(Objects.equals(tunnel, outbox.tunnel(link.peer)), "frames take the link's tunnel");
+      Check.that(!isDirect || link.directBoot != 0, "a direct link has a boot");
+      if (tunnel != null) {
+        Check.that(link(tunnel.relay).directBoot != 0, "a tunnel ends with its relay's connection");
+        Check.that(!isDirect || link.directBoot == link.relayedBoot, "both paths lead to one boot");
+        Check.that(isDirect || !tunnel.isDraining, "a tunnel drains into a direct link");
+      }
+    }
   }
 }

@@ -24,6 +24,10 @@ final class Tunnel {
 
   long sent;
   long received;
+
+  /** How many of the sent frames the peer has reported as received. */
+  long acknowledged;
+
   int silentTicks;
 
   /**

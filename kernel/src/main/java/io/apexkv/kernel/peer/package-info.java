@@ -10,6 +10,9 @@
  *   <li>{@link io.apexkv.kernel.peer.PeerLinks}: replaces a broken link with a tunnel.
  * </ul>
  *
+ * <p>Forwards and their answers keep their order. So none is written while a tunnel drains, and a
+ * tunnel ends only when the peer has acknowledged its frames, or the listener learns of their loss.
+ *
  * <p>The frames' bytes are in {@link io.apexkv.kernel.wire}, the connections are the host's.
  */
 package io.apexkv.kernel.peer;

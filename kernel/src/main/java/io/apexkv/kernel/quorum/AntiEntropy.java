@@ -4,7 +4,9 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.quorum.storage.LocalLog;
 import io.apexkv.kernel.quorum.storage.Registers;
@@ -229,6 +231,7 @@ final class AntiEntropy {
    */
   boolean isFilled(PreferenceLists lists) {
     int needed = QuorumRule.sourcesOfFill(lists.keyspace.settings());
+    Check.that(meetsEachQuorum(lists, needed), "a new copy's sources meet each read and write");
     for (long left = lists.coming; left != 0; left &= left - 1) {
       int pulled = 0;
       int awaited = 0;
@@ -289,6 +292,7 @@ final class AntiEntropy {
   private boolean areEnoughToRefill(
       PreferenceLists lists, long partitions, Predicate<Source> helps) {
     int needed = QuorumRule.sourcesOfRefill(lists.keyspace.settings());
+    Check.that(meetsEachQuorum(lists, needed), "a refill's sources meet each read and write");
     for (long left = partitions & lists.held & ~lists.coming; left != 0; left &= left - 1) {
       int all = 0;
       int helping = 0;
@@ -310,5 +314,21 @@ final class AntiEntropy {
   private boolean isLost(int server) {
     ServerRow row = copyMap.map().server(server);
     return row == null || row.state() == ServerRow.State.LOST;
+  }
+
+  private static boolean meetsEachQuorum(PreferenceLists lists, int servers) {
+    KeyspaceSettings settings = lists.keyspace.settings();
+    return servers + Math.min(settings.read(), settings.write()) > settings.copies();
+  }
+
+  void audit() {
+    Check.that(current == null || sources.contains(current), "a pull ends with its epoch");
+    for (Source source : sources) {
+      Check.that(
+          source.lists.equals(copyMap.placed().get(source.lists.keyspace.id()))
+              && sourcesOf(source.lists).contains(source),
+          "the sources are those of the present epoch");
+      Check.that(source.closed <= source.valuesClosed, "a copy with all writes has all values");
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.quorum.storage.RegisterOp;
 import io.apexkv.kernel.quorum.storage.Stamp;
 
@@ -58,6 +59,9 @@ final class CallPlan {
     boolean needsFew = call.kind == RegisterOp.Kind.READ && isYoung && call.refuser == 0;
     call.copies.ask(needsFew ? lists.nearest(partition, needed) : copies);
     call.standIns.ask(standIns);
+    Check.that(
+        lists.isMet(partition, call.copies.asked, call.standIns.asked, needed),
+        "a call asks enough servers for its quorum");
     return true;
   }
 

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.base.Check;
+
 /** Which servers a call has asked in one role, as copies or as stand-ins, and what came of it. */
 final class Canvass {
   /** Those that have the question, or get it as soon as there is room. */
@@ -29,5 +31,9 @@ final class Canvass {
     asked &= ~servers | answered;
     unsent &= ~servers;
     refused &= ~servers;
+  }
+
+  void audit() {
+    Check.that(((unsent | answered) & ~asked) == 0, "only an asked server has or gets a question");
   }
 }

@@ -456,4 +456,25 @@ final class Coordinator implements Copies.AnswerSink {
       free.addLast(call);
     }
   }
+
+  /** Checks the running calls, their lanes, and this server's side as a copy. */
+  void audit() {
+    for (int i = calls.first(); i >= 0; i = calls.next(i)) {
+      QuorumCall call = calls.valueAt(i);
+      Check.that(call.id == calls.keyAt(i), "only answers to a call's last question reach it");
+      Check.that(
+          call.isSending || (call.copies.unsent | call.standIns.unsent) == 0,
+          "an unsent question waits for room");
+      Check.that(
+          !call.isRead() || (call.holders & ~call.copies.answered) == 0,
+          "a read counts only the holders that have answered it");
+      Check.that(
+          call.kind != RegisterOp.Kind.DELIVERY || call.standIns.asked == 0,
+          "a hint goes only to copies");
+      call.copies.audit();
+      call.standIns.audit();
+    }
+    lanes.audit();
+    local.audit();
+  }
 }

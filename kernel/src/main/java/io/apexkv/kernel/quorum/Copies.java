@@ -3,6 +3,7 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -370,5 +371,11 @@ final class Copies {
     RegisterOp.putKind(buffer, op, kind, 0);
     RegisterOp.putLengths(buffer, op, 0, 0);
     RegisterOp.putStamp(buffer, op, time, origin);
+  }
+
+  void audit() {
+    Check.that(
+        waiting.isEmpty() || waiting.first() > log.appliedIndex(), "an applied write is answered");
+    Check.that(coldReads >= 0, "a disk lookup ends once", coldReads);
   }
 }

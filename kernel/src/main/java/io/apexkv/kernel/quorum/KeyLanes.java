@@ -74,4 +74,14 @@ final class KeyLanes {
       start.accept(call);
     }
   }
+
+  void audit() {
+    for (int i = lanes.first(); i >= 0; i = lanes.next(i)) {
+      Lane lane = lanes.valueAt(i);
+      Check.that(lane.running > 0 && lane.name == lanes.keyAt(i), "only busy lanes are listed");
+      Check.that(
+          lane.waiting.isEmpty() || lane.waiting.getFirst().isRead() != lane.areReads,
+          "a call waits only for calls of the other kind");
+    }
+  }
 }

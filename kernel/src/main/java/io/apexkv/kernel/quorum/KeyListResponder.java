@@ -159,4 +159,8 @@ final class KeyListResponder {
     }
     return range.upper().length == 0 ? window.keys() : window.keys().tailSet(range.upper(), false);
   }
+
+  void audit() {
+    sorted.audit();
+  }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.base.Check;
 import java.util.Arrays;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -61,5 +62,14 @@ final class KeyWindow {
         bytes -= KEY_BYTES + keys.removeLast().length;
       }
     }
+  }
+
+  void audit() {
+    int otherBytes = bytes;
+    for (byte[] key : keys) {
+      Check.that(range.contains(key), "a window has only keys of its range");
+      otherBytes -= KEY_BYTES + key.length;
+    }
+    Check.that(otherBytes == 0, "a window's keys add up", otherBytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.ring.CopyPlacement;
@@ -122,8 +123,11 @@ final class PreferenceLists {
     long offered = reachable & members;
     long ofOld = copies & old[partition];
     long ofNext = copies & next[partition];
-    return (topUp(partition, ofOld, offered & ~old[partition], needed) & ~ofOld)
-        | (topUp(partition, ofNext, offered & ~next[partition], needed) & ~ofNext);
+    long standIns =
+        (topUp(partition, ofOld, offered & ~old[partition], needed) & ~ofOld)
+            | (topUp(partition, ofNext, offered & ~next[partition], needed) & ~ofNext);
+    Check.that((standIns & old[partition] & next[partition]) == 0, "no copy stands in for another");
+    return standIns;
   }
 
   /** Adds the first of the offered servers to some, until there are so many. */
@@ -145,5 +149,15 @@ final class PreferenceLists {
       }
     }
     return orders[partition];
+  }
+
+  /** Checks the sets against the keyspace's row in the present map. */
+  void audit(Keyspace row) {
+    for (int partition = 0; partition < Keyspace.PARTITIONS; partition++) {
+      Check.that(
+          old[partition] == setOf(row.copies().get(partition))
+              && next[partition] == setOf(row.next().get(partition)),
+          "copies move only with the epoch");
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
@@ -30,6 +31,7 @@ import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -386,6 +388,11 @@ public final class QuorumNode {
         continue; // it has no copies yet
       }
       Keyspace moved = moves.next(map, keyspace, seen, neighbours::reportOf);
+      Check.that(
+          !keyspace.isPlaced()
+              || moved.copies().equals(keyspace.copies())
+              || moved.copies().equals(keyspace.next()),
+          "only the copies that a move has filled replace the old ones");
       table = table.with(moved.with(Forgetting.next(map, moved, neighbours::reportOf)));
     }
     return map.with(table);
@@ -479,8 +486,16 @@ public final class QuorumNode {
     return Math.min(tickAtNanos, cleaner.nextDeadlineNanos());
   }
 
-  /** See {@link Registers#audit}. */
+  /** Checks the registers, the calls, and what is derived from the map. */
   public void audit() {
     registers.audit();
+    coordinator.audit();
+    antiEntropy.audit();
+    scans.audit();
+    for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
+      if (keyspace.isPlaced()) {
+        Objects.requireNonNull(copyMap.placed().get(keyspace.id())).audit(keyspace);
+      }
+    }
   }
 }

@@ -213,4 +213,8 @@ final class QuorumScanCoordinator {
   private boolean isLate(Page page) {
     return clock.nowNanos() - page.beganNanos >= config.timing().patienceNanos();
   }
+
+  void audit() {
+    lister.audit();
+  }
 }

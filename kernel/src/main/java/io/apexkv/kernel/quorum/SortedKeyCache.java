@@ -5,6 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.quorum.storage.KeyCursor;
 import io.apexkv.kernel.quorum.storage.Registers;
@@ -217,6 +218,28 @@ final class SortedKeyCache {
     while (!completed.isEmpty()
         && clock.nowNanos() - completed.getFirst().usedAtNanos > idleNanos) {
       completed.removeFirst();
+    }
+  }
+
+  /** Checks the completed windows against the items in memory. */
+  void audit() {
+    completed.forEach(walk -> walk.window.audit());
+    if (!completed.isEmpty() && registers.isReady()) {
+      registers.engine().audit(this::audit);
+    }
+  }
+
+  private void audit(ValueRef each) {
+    if (each.isTombstone() || StoredKey.area(each.buffer(), each.keyOffset()) != StoredKey.COPY) {
+      return;
+    }
+    byte[] key = clientKey(each.buffer(), each.keyOffset(), each.keyLength());
+    for (Walk walk : completed) {
+      boolean belongs =
+          KeyCursor.isIn(each, walk.question.keyspace(), StoredKey.COPY)
+              && walk.window.range().contains(key);
+      Check.that(
+          !belongs || walk.window.keys().contains(key), "a window has all keys of its range");
     }
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
@@ -108,6 +109,9 @@ public final class LogLossRecovery {
     if (wal.awaitsCut() && (!isAnyInDoubt || groups.isAny(LogLossRecovery::canBeRefilled))) {
       if (areQuorumWritesPreserved(nowNanos)) {
         states.refill();
+        Check.that(
+            groups.find(Config.LOCAL_GROUP) == null || wal.notes().hasLostCopies(),
+            "quorum copies are noted as lost before their log is cut");
         wal.cut(mapCommitIndex);
       } else if (stallDetector.isStuck(nowNanos, false)) {
         damage.stuck();

@@ -8,6 +8,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
@@ -111,6 +112,7 @@ public final class LostStateRecovery implements PeerReceiver {
     if (losses.isEmpty()) {
       return;
     }
+    Check.that(roundAtNanos != TimerQueue.NONE, "a lost state is asked for again");
     boolean isFetching = transfers.isFetching(nowNanos);
     if (nowNanos >= roundAtNanos || (wasFetching && !isFetching)) {
       round(nowNanos, isFetching);

@@ -126,6 +126,7 @@ public final class QuorumBlockRepair {
   }
 
   private void repairLeaves(long nowNanos) {
+    Check.that(report == null || stepAtNanos != TimerQueue.NONE, "an open repair has a timer");
     boolean isDue =
         stepAtNanos == TimerQueue.NONE
             ? keyspaces.node() != null && leaves().isActive()

@@ -7,6 +7,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
@@ -146,6 +147,7 @@ public final class QuorumRebuild implements PeerReceiver {
     if (step == Step.NONE) {
       reportLostKeyspaces();
     }
+    Check.that((step == Step.NONE) == (stepAtNanos == TimerQueue.NONE), "a refill has a timer");
     if (nowNanos < stepAtNanos) {
       return;
     }
@@ -170,6 +172,9 @@ public final class QuorumRebuild implements PeerReceiver {
         && isPossible
         && checkpoint != Checkpoint.RUNNING
         && epochs.await(nowNanos, life.bootId())) {
+      Check.that(
+          checkpoint == Checkpoint.DURABLE || !node().mayHaveLastCopies(),
+          "what may be the last copy of a write is set aside first");
       lastKeyspace = maps.map().keyspaces().highest();
       node().willBeEmptied(lastKeyspace);
       checkpoint = Checkpoint.NONE;
@@ -252,6 +257,7 @@ public final class QuorumRebuild implements PeerReceiver {
   /** The empty snapshot lies past the log's end, so it invalidates the log even after a crash. */
   private boolean isEmptied(long nowNanos) {
     Group group = Objects.requireNonNull(local);
+    Check.that(wal.notes().hasLostCopies(), "the superblock has the loss before the log goes");
     if (group.stateLoss().isLost()) {
       long index = Math.max(group.view().lastIndex(), savedIndex) + 1;
       long term = Math.max(1, group.view().term());

@@ -6,6 +6,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.StallDetector;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
@@ -276,6 +277,7 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
           request.span(),
           page -> {
             pagesInFlight--;
+            Check.that(pagesInFlight >= 0, "a page is read once", pagesInFlight);
             if (page != null) {
               respond(peer, request, page);
             }

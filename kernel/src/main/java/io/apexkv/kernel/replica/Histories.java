@@ -157,4 +157,12 @@ public final class Histories {
   public long nextDeadlineNanos() {
     return roundAtNanos;
   }
+
+  /** Checks the read sets, and each group's history. */
+  public void audit() {
+    readSets.audit();
+    for (int i = histories.first(); i >= 0; i = histories.next(i)) {
+      histories.valueAt(i).audit();
+    }
+  }
 }

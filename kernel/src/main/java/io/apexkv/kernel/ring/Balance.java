@@ -5,6 +5,7 @@ import static io.apexkv.kernel.ring.ServerSets.has;
 import static io.apexkv.kernel.ring.ServerSets.only;
 import static io.apexkv.kernel.ring.ServerSets.rest;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 
 /**
@@ -81,6 +82,9 @@ final class Balance {
       step = widest(reached, under);
       reached |= takersFrom(reached);
     }
+    Check.that(
+        step == null || has(over, step.from) || has(under, step.to),
+        "a step helps a server that is off its share");
     return step;
   }
 

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.ring;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.ArrayList;
@@ -62,10 +63,13 @@ public final class CopyPlacement {
       weight += server.virtualNodes();
     }
     int[] shares = new int[servers.size()];
+    int unshared = Keyspace.PARTITIONS * copies;
     for (int place = 0; place < shares.length; place++) {
       int all = Keyspace.PARTITIONS * copies;
       shares[place] = Math.ceilDiv(all * servers.get(place).virtualNodes(), weight);
+      unshared -= shares[place];
     }
+    Check.that(unshared <= 0, "the shares have room for all copies", unshared);
     return shares;
   }
 

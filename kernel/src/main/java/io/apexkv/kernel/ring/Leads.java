@@ -1,5 +1,6 @@
 package io.apexkv.kernel.ring;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.ring.Survey.Settled;
@@ -99,6 +100,9 @@ final class Leads {
     for (Row row : partition.target()) {
       target.add(survey.place(row) == place ? 0 : target.size(), row);
     }
+    Check.that(
+        target.getFirst().votes() && survey.isOn(survey.ready, target.getFirst()),
+        "a ready voter gets the first place");
     return partition.withTarget(target, partition.reason());
   }
 }

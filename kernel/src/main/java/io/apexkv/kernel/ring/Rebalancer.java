@@ -1,9 +1,13 @@
 package io.apexkv.kernel.ring;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.Configuration.Row;
+import java.util.List;
 
 /**
  * Computes the next map, on the leader of group 0. Each call changes one group or removes one
@@ -57,7 +61,24 @@ public final class Rebalancer {
       changed = Moves.next(survey);
       changed = changed == null ? Leads.next(survey) : changed;
     }
-    return changed == null ? map : map.with(changed);
+    if (changed == null) {
+      return map;
+    }
+    checkRules(survey, map.assignment(changed.group()), changed.target());
+    return map.with(changed);
+  }
+
+  private static void checkRules(Survey survey, Assignment old, List<Row> target) {
+    Check.that(survey.hasMajority(target), "most voters of a new target answer", old.group());
+    for (Row row : target) {
+      if (Configuration.ofReplica(old.target(), row.replica()) == null
+          && Configuration.ofReplica(old.reported().rows(), row.replica()) == null) {
+        Check.that(row.replica() > survey.map.highestReplica(), "a new replica has a new id");
+        Check.that(
+            survey.isOn(survey.ready & ~survey.receiving & ~survey.serversOf(old.target()), row),
+            "a new replica goes to a ready server that neither has nor gets one");
+      }
+    }
   }
 
   /** Whether so many members do not answer that no partition changes. */

@@ -3,6 +3,7 @@ package io.apexkv.kernel.ring;
 import static io.apexkv.kernel.ring.ServerSets.first;
 import static io.apexkv.kernel.ring.ServerSets.rest;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.ServerRow;
@@ -58,12 +59,15 @@ public final class Shares {
     int copies = Math.min(map.policy().copies(), Long.bitCount(sharing));
     int depth = depth(zones, copies);
     long level = levelFor(copies * whole, tried -> ofZones(zones, depth, tried));
+    long unshared = copies * whole / FINE;
     for (long zone : zones) {
       long levelInZone = levelFor(ofZone(zone, depth, level), tried -> ofServers(zone, tried));
       for (long set = zone; set != 0; set = rest(set)) {
         byPlace[first(set)] = (ofServer(first(set), levelInZone) + FINE / 2) / FINE;
+        unshared -= byPlace[first(set)];
       }
     }
+    Check.that(Math.abs(unshared) < ONE / 2, "the shares add up to all replicas", unshared);
   }
 
   public static Shares of(ClusterMap map, Liveness.Seen seen) {

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.ring;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +31,7 @@ final class Votes {
         target.add(row.with(false, false));
       }
     }
+    Check.that(survey.serversOf(target) == survey.serversOf(rows), "votes move no replica");
     return target;
   }
 

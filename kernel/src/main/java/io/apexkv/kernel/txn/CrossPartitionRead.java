@@ -1,6 +1,7 @@
 package io.apexkv.kernel.txn;
 
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.txn.StepCalls.Reply;
 import io.apexkv.kernel.wire.Clauses;
@@ -86,6 +87,7 @@ final class CrossPartitionRead {
   }
 
   void beginRound() {
+    Check.that(unanswered == 0 && !hasEnded, "a round begins after the last one has ended");
     if (waitsForMemory) {
       awaitMemory();
     }
@@ -274,5 +276,17 @@ final class CrossPartitionRead {
   private void clear(ReadPart part) {
     coordinator.count(this, -part.resultBytes());
     part.clear();
+  }
+
+  /** The coordinator will look at this read at the given time. */
+  void audit(long wakeNanos) {
+    Check.that((unanswered > 0) != (retryNanos < Long.MAX_VALUE), "a read awaits steps or a retry");
+    Check.that(wakeNanos <= Math.min(deadlineNanos, retryNanos), "a read is woken in time");
+    long otherBytes = resultBytes;
+    for (ReadPart part : plan.parts) {
+      part.audit();
+      otherBytes -= part.resultBytes();
+    }
+    Check.that(otherBytes == 0, "a read's results add up", otherBytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.txn;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -75,5 +76,22 @@ final class KeyQueues {
 
   boolean isEmpty() {
     return queues.isEmpty();
+  }
+
+  /** Checks the queues against the tickets of all transactions. */
+  void audit(List<Ticket> tickets) {
+    int otherPlaces = 0;
+    for (ArrayDeque<Ticket> queue : queues.values()) {
+      otherPlaces += queue.size();
+    }
+    for (Ticket ticket : tickets) {
+      int blockers = 0;
+      for (ByteBuffer key : ticket.keys) {
+        blockers += Objects.requireNonNull(queues.get(key)).getFirst().equals(ticket) ? 0 : 1;
+      }
+      Check.that(blockers == ticket.blockers, "a ticket counts the queues in which it waits");
+      otherPlaces -= ticket.keys.size();
+    }
+    Check.that(otherPlaces == 0, "each place in a queue belongs to a transaction", otherPlaces);
   }
 }

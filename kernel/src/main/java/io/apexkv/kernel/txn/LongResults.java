@@ -3,6 +3,7 @@ package io.apexkv.kernel.txn;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
@@ -90,5 +91,15 @@ final class LongResults {
 
   long bytes() {
     return bytes;
+  }
+
+  void audit() {
+    long otherBytes = bytes;
+    for (int i = rests.first(); i >= 0; i = rests.next(i)) {
+      Check.that(
+          rests.valueAt(i).deadlineNanos >= nextDeadlineNanos(), "the first rest ends first");
+      otherBytes -= rests.valueAt(i).results.capacity();
+    }
+    Check.that(otherBytes == 0, "the heap of unfetched results adds up", otherBytes);
   }
 }

@@ -48,6 +48,8 @@ final class PreparePhase implements PendingTxn.Phase {
   private boolean mayBeDecided;
 
   PreparePhase(TxnCoordinator coordinator, PendingTxn txn, TxnPlan plan) {
+    Check.that(txn.ticket != null && txn.ticket.hasTurn(), "an attempt starts in its turn");
+    Check.that(txn.openSteps == 0, "an attempt cannot meet the intents of an earlier one");
     this.coordinator = coordinator;
     this.txn = txn;
     this.plan = plan;
@@ -89,6 +91,7 @@ final class PreparePhase implements PendingTxn.Phase {
     ByteBuffer frame =
         txn.frame(TxnStep.PREPARE, plan.groups[participant], plan.parts[participant]);
     boolean queues = txn.contended.get(participant);
+    Check.that(!(queues && fuses), "only an attempt in ascending order queues for locks");
     if (voteCount > 0 || (queues && participant > 0)) {
       TxnStep.markHasLocks(frame);
     }
@@ -100,6 +103,9 @@ final class PreparePhase implements PendingTxn.Phase {
       fail(TxnCoordinator.NOT_RUN);
       return;
     }
+    Check.that(
+        voteCount == votes.length - 1 && votes[plan.coordinator] == null,
+        "FUSED follows the votes of all other participants");
     TxnDecision decision = plan.propose(txn.command, votes);
     if (ResultCodes.isAbort(decision.status())
         || coordinator.reserveResults(txn, decision) != null) {
@@ -212,6 +218,7 @@ final class PreparePhase implements PendingTxn.Phase {
   }
 
   private void beginCommit(TxnDecision decision, @Nullable ByteBuffer ownReceipt) {
+    Check.that(txn.ticket == null, "a decided transaction lets its successors prepare");
     coordinator.committed += ResultCodes.isAbort(decision.status()) ? 0 : 1;
     txn.phase = new CommitPhase(coordinator, txn, decision, ownReceipt);
     txn.phase.tick();

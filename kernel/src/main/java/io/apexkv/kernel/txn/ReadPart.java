@@ -43,6 +43,9 @@ final class ReadPart {
   }
 
   ByteBuffer frame(int code, int round) {
+    Check.that(
+        code == ReadStep.COLLECT || code == ReadStep.CLOSE || collected == results.length,
+        "a read validates only when it has all results");
     return step(code, round).frame(group, text);
   }
 
@@ -94,5 +97,13 @@ final class ReadPart {
 
   int resultBytes() {
     return resultBytes;
+  }
+
+  void audit() {
+    int otherBytes = resultBytes;
+    for (byte[] result : results) {
+      otherBytes -= result == null ? 0 : result.length;
+    }
+    Check.that(otherBytes == 0, "a part's results add up", otherBytes);
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.txn;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.clients.ForwardLink;
 import io.apexkv.kernel.clients.Request;
@@ -78,7 +79,7 @@ public final class StepCalls {
             clock.nowNanos() + timeoutNanos,
             callback);
     long number = link.takeNumber();
-    inFlight.put(number, call);
+    Check.that(inFlight.put(number, call) == null, "a step has its own number", number);
     if (call.leader == link.node()) {
       deferred.addLast(
           here -> here.again(localRequest(number, call.term, frame), frame, frame.capacity()));

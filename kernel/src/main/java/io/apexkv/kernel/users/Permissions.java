@@ -1,6 +1,7 @@
 package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.wire.ByteRange;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.HiddenKeys;
@@ -34,6 +35,9 @@ public final class Permissions {
       byte[] prefix = grants.get(i).prefix().getBytes(StandardCharsets.ISO_8859_1);
       lowers[i] = ByteBuffer.wrap(prefix);
       uppers[i] = prefixEnd(prefix);
+      Check.that(
+          uppers[i].capacity() == 0 || Arrays.compareUnsigned(prefix, uppers[i].array()) < 0,
+          "a grant ends above its prefix");
     }
   }
 
@@ -105,6 +109,7 @@ public final class Permissions {
                           range.upper(), 0, range.upperLength(), upper, 0, upper.capacity())
                       <= 0);
       if (gives(i, Permission.READ, keyspace) && beginsWithin && endsWithin) {
+        checkEnd(i, range.upper(), 0, range.upperLength());
         return true;
       }
     }
@@ -123,10 +128,22 @@ public final class Permissions {
       if (gives(i, permission, keyspace)
           && compare(key, lowers[i]) >= 0
           && (uppers[i].capacity() == 0 || isBelowUpper)) {
+        checkEnd(i, end.buffer(), end.offset(), keys.isEndless() ? 0 : end.length());
         return true;
       }
     }
     return false;
+  }
+
+  /** Judges by the grant's prefix what was allowed by its bounds. An empty end is no bound. */
+  private void checkEnd(int grant, ByteBuffer end, int offset, int length) {
+    ByteBuffer prefix = lowers[grant];
+    ByteBuffer upper = uppers[grant];
+    int head = Math.min(length, prefix.capacity());
+    Check.that(
+        (length > 0 && Bytes.compare(end, offset, head, prefix, 0, prefix.capacity()) <= 0)
+            || Bytes.compare(end, offset, length, upper, 0, upper.capacity()) == 0,
+        "an allowed range ends with its grant's prefix");
   }
 
   private static int compare(ByteRange key, ByteBuffer bound) {

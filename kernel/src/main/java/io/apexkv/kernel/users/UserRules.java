@@ -2,6 +2,7 @@ package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Check;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -80,7 +81,10 @@ public final class UserRules {
         return problem;
       }
       boolean getsIn = user.equals(anonymous) || !user.secrets().isEmpty();
-      hasAdmin = hasAdmin || (getsIn && isAdmin(user, roles));
+      if (!hasAdmin && getsIn && isAdmin(user, roles)) {
+        Check.that(table.permissionsOf(user).isUnlimited(), "an accepted table keeps an admin");
+        hasAdmin = true;
+      }
     }
     return hasAdmin ? "" : "no user would be left who can log in and has the right 'admin'";
   }

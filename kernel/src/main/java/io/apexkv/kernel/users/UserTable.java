@@ -1,7 +1,9 @@
 package io.apexkv.kernel.users;
 
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -192,5 +194,21 @@ public record UserTable(int highestUser, List<UserRow> users, List<RoleRow> role
     List<RoleRow> others = new ArrayList<>(roles);
     others.remove(role);
     return new UserTable(highestUser, users, others);
+  }
+
+  /** Checks that the table survives its encoding, and that each user has just its roles' grants. */
+  public void audit() {
+    ByteBuffer bytes = UserCodec.encode(this);
+    Check.that(equals(UserCodec.decode(bytes, 0, bytes.capacity())), "a stored table is the same");
+    Check.that(!permissionsOf(Principal.GUEST).has(Permission.READ), "a guest reads no key");
+    for (UserRow user : users) {
+      Check.that(user.equals(user(user.id())), "a user is found by its id", user.id());
+      List<Grant> grants = new ArrayList<>();
+      for (String name : user.roles()) {
+        RoleRow role = roleNamed(name);
+        grants.addAll(role == null ? List.of() : role.grants());
+      }
+      Check.that(new Permissions(grants).covers(permissionsOf(user)), "a user needs a grant");
+    }
   }
 }

@@ -58,6 +58,7 @@ public final class ChangeRing {
     if (link != NONE) {
       buffer(link).putLong(offset(link), NONE).putLong(offset(link) + 8, change);
       if (holds(lastLink)) {
+        Check.that(next(lastLink) == NONE && link > lastLink, "a chain grows forward at its end");
         buffer(lastLink).putLong(offset(lastLink), link);
       }
     }

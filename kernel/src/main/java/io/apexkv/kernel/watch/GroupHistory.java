@@ -1,5 +1,6 @@
 package io.apexkv.kernel.watch;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
@@ -78,6 +79,7 @@ public final class GroupHistory {
 
   /** Forgets its changes, and keeps no more. It must have no watches. */
   public void stopRecording() {
+    Check.that(watches.isEmpty(), "a watched group keeps recording");
     isRecording = false;
     floor = spans.isEmpty() ? floor : Math.max(floor, spans.last());
     spans.clear();
@@ -225,6 +227,24 @@ public final class GroupHistory {
     topic.extend(ring.addLink(topic.lastLink, change));
     for (WatchCursor watch = topic.idle.first(); watch != null; watch = topic.idle.first()) {
       watch.wake(topic.lastLink, version);
+    }
+  }
+
+  /** Checks the spans against the ring, and the topics against the watches. */
+  public void audit() {
+    Check.that(isRecording || watches.isEmpty(), "a watched group records its changes");
+    for (int i = 0; i < spans.size(); i += 2) {
+      long link = spans.get(i);
+      Check.that(i == 0 || spans.get(i - 2) < link, "spans are in the order of the ring");
+    }
+    if (ring.holds(lastLink)) {
+      long version = ChangeRow.version(ring.buffer(lastLink), ring.offset(ring.change(lastLink)));
+      Check.that(version == spans.last(), "the last span ends with the last change", version);
+    }
+    Check.that(topics.audit() == watches.size(), "the topics count each watch once");
+    for (WatchCursor watch : watches.values()) {
+      Check.that(topics.has(watch.topic), "a change finds the topic of each watch");
+      watch.audit();
     }
   }
 }

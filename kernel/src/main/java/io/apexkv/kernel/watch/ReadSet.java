@@ -1,5 +1,6 @@
 package io.apexkv.kernel.watch;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.ClauseKind;
@@ -105,6 +106,7 @@ public final class ReadSet {
       expiryMillis[clause] = Items.NEVER;
     }
     nextClause = Math.max(0, clause);
+    Check.that(!taken.isEmpty() || stale.isEmpty(), "a page takes a stale clause");
     return taken;
   }
 

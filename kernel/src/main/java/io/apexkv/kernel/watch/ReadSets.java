@@ -190,4 +190,30 @@ public final class ReadSets {
   public long bytes() {
     return bytes;
   }
+
+  /** Checks the index, the holds and the heap against the sets. */
+  public void audit() {
+    LongLongMap holds = new LongLongMap(0);
+    long otherBytes = bytes;
+    long unindexed = 0;
+    for (int i = byId.first(); i >= 0; i = byId.next(i)) {
+      ReadSet set = byId.valueAt(i);
+      otherBytes -= bytesOf(set.clauses);
+      unindexed += set.hashes.length;
+      if (set.hold != ReadStep.Hold.NONE) {
+        holds.put(set.group, holds.get(set.group) + 1);
+      }
+    }
+    for (int i = byHash.first(); i >= 0; i = byHash.next(i)) {
+      for (Reader reader : byHash.valueAt(i)) {
+        for (int clause = reader.clause; clause >= 0; clause = reader.set.previous[clause]) {
+          Check.that(reader.set.hashes[clause] == byHash.keyAt(i), "a chain has one key's clauses");
+          unindexed--;
+        }
+      }
+    }
+    Check.that(unindexed == 0, "a write finds each clause of the open sets once", unindexed);
+    Check.that(holds.hasSameEntries(holdsByGroup), "each group's holds add up");
+    Check.that(otherBytes == 0, "the heap of the read sets adds up", otherBytes);
+  }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.watch;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -176,10 +177,38 @@ final class Topics {
 
   /** For tests: the nodes without the root. */
   int nodes() {
-    List<Node> all = new ArrayList<>(root.children);
+    return allNodes().size() - 1;
+  }
+
+  private List<Node> allNodes() {
+    List<Node> all = new ArrayList<>(List.of(root));
     for (int i = 0; i < all.size(); i++) {
       all.addAll(all.get(i).children);
     }
-    return all.size();
+    return all;
+  }
+
+  boolean has(Topic topic) {
+    List<Topic> found = new ArrayList<>();
+    find(topic.text, 0, topic.text.capacity(), found);
+    return found.contains(topic);
+  }
+
+  /** Checks the trie and the lengths of its prefixes. Returns the number of watches. */
+  int audit() {
+    TreeMap<Integer, Integer> lengths = new TreeMap<>();
+    int watches = 0;
+    for (Node node : allNodes()) {
+      int own =
+          (node.key == null ? 0 : node.key.watches)
+              + (node.prefix == null ? 0 : node.prefix.watches);
+      Check.that(own > 0 || node.children.size() > 1 || node.depth == 0, "the trie is compressed");
+      watches += own;
+      if (node.prefix != null) {
+        lengths.merge(node.depth, 1, Integer::sum);
+      }
+    }
+    Check.that(lengths.equals(prefixLengths), "the prefixes of each length add up");
+    return watches;
   }
 }

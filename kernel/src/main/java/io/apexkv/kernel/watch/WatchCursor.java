@@ -1,6 +1,7 @@
 package io.apexkv.kernel.watch;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ChangeRow;
 import io.apexkv.kernel.wire.LockQueue;
@@ -121,6 +122,7 @@ public final class WatchCursor {
 
   /** It was idle, and its topic has a change. */
   void wake(long changeLink, long version) {
+    Check.that(link == ChangeRing.NONE && end == null, "an idle watch has sent everything");
     complete = Math.max(complete, version - 1);
     ownChain = null;
     link = changeLink;
@@ -187,6 +189,7 @@ public final class WatchCursor {
       end = End.HISTORY_GONE;
       return false;
     }
+    Check.that(sentBytes == 0, "a watch finds its place anew only between two changes");
     link = history.linkBefore(complete);
     return true;
   }
@@ -234,5 +237,12 @@ public final class WatchCursor {
     } else {
       CursorList.remove(this);
     }
+  }
+
+  void audit() {
+    Check.that(list != null || creditBytes <= 0, "a watch with credit is in a queue", creditBytes);
+    Check.that(
+        list == null || equals(before == null ? list.first() : before.behind),
+        "a queue leads to each of its watches");
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.base.Mix;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -24,7 +25,12 @@ public final class SeededRuns {
   private static final long FUZZ_SECONDS = Long.getLong("fuzz.seconds", -1);
 
   private final Map<String, Integer> marks = new TreeMap<>();
+  private final List<Step> steps = new ArrayList<>();
   private boolean hasProductionSizes;
+
+  /** It is formatted only after a failure. */
+  @SuppressWarnings("ArrayRecordComponent") // steps are never compared
+  private record Step(String format, Object[] arguments) {}
 
   /** Nothing has run yet. */
   public SeededRuns() {}
@@ -44,6 +50,22 @@ public final class SeededRuns {
     }
   }
 
+  /** Like {@link #run}, with the first seeds of the fuzzer. A failure prints its {@link #step}s. */
+  public void simulate(int seeds, Consumer<Random> test) {
+    if (FUZZ_SECONDS >= 0) {
+      fuzz(test);
+      return;
+    }
+    for (int seed = 1; seed <= seeds; seed++) {
+      replayOrExplain(seed, test);
+    }
+  }
+
+  /** Notes what the current seed does. The arguments must not change afterwards. */
+  public void step(String format, Object... arguments) {
+    steps.add(new Step(format, arguments));
+  }
+
   /** Runs a test with one seed of its fuzzer. */
   public void replay(long seed, Consumer<Random> test) {
     hasProductionSizes = seed % 8 == 0;
@@ -54,19 +76,30 @@ public final class SeededRuns {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long endNanos = threads.getCurrentThreadCpuTime() + FUZZ_SECONDS * 1_000_000_000L;
     long first = Long.getLong("fuzz.seed", new Random().nextLong(1L << 40));
-    String name = test.getClass().getNestHost().getSimpleName();
+    String name = nameOf(test);
     System.out.println(name + " starts with -Dfuzz.seed=" + first);
     long seed = first;
     do {
-      try {
-        replay(seed, test);
-      } catch (Throwable failure) {
-        throw new AssertionError(
-            "replay with -Dtest=" + name + " -Dfuzz.seconds=0 -Dfuzz.seed=" + seed, failure);
-      }
+      replayOrExplain(seed, test);
       seed++;
     } while (threads.getCurrentThreadCpuTime() < endNanos);
     System.out.println(name + " passed " + (seed - first) + " seeds");
+  }
+
+  private void replayOrExplain(long seed, Consumer<Random> test) {
+    steps.clear();
+    try {
+      replay(seed, test);
+    } catch (Throwable failure) {
+      StringBuilder message = new StringBuilder("replay with -Dtest=" + nameOf(test));
+      message.append(" -Dfuzz.seconds=0 -Dfuzz.seed=").append(seed);
+      steps.forEach(step -> message.append('\n').append(step.format.formatted(step.arguments)));
+      throw new AssertionError(message.toString(), failure);
+    }
+  }
+
+  private static String nameOf(Consumer<Random> test) {
+    return test.getClass().getNestHost().getSimpleName();
   }
 
   /**
