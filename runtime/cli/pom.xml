@@ -155,7 +155,6 @@
                 <include>io/apexkv/cli/ApexRun*</include>
                 <include>io/apexkv/cli/local/ReleasedArchive*</include>
                 <include>io/apexkv/cli/node/SpawnedNode*</include>
-                <include>io/apexkv/cli/status/ExampleDescriptions*</include>
                 <include>io/apexkv/cli/tls/Keys*</include>
               </includes>
             </configuration>

@@ -66,6 +66,7 @@
             <configuration>
               <includes>
                 <include>io/apexkv/server/access/Fuzzer*</include>
+                <include>io/apexkv/server/node/ExampleDescriptions*</include>
                 <include>io/apexkv/server/node/KeyValueClient*</include>
                 <include>io/apexkv/server/node/Opened*</include>
                 <include>io/apexkv/server/node/OwnPorts*</include>

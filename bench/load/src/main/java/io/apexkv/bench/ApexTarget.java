@@ -1,13 +1,13 @@
 package io.apexkv.bench;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.bench.load.AcknowledgedWrites;
 import io.apexkv.bench.load.ApexWire;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.RedisWire;
 import io.apexkv.bench.load.Target;
 import io.apexkv.bench.load.Wire;
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeView;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;

@@ -1,12 +1,12 @@
 package io.apexkv.bench;
 
 import io.apexkv.admin.MapClient;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.bench.load.AcknowledgedWrites;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.bench.load.ReadBack;
-import io.apexkv.cli.status.NodeView;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;

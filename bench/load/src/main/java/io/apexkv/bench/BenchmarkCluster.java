@@ -1,12 +1,12 @@
 package io.apexkv.bench;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.RepairStatus;
 import io.apexkv.bench.load.CpuMeter;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.bench.load.Target;
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;

@@ -1,7 +1,7 @@
 package io.apexkv.bench;
 
 import io.apexkv.admin.MapClient;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;

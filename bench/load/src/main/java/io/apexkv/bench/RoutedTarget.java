@@ -1,11 +1,11 @@
 package io.apexkv.bench;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.bench.load.ApexWire;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
 import io.apexkv.bench.load.Wire;
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeView;
 import io.apexkv.kernel.wire.Placement;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -2,28 +2,34 @@ package io.apexkv.http;
 
 import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.admin.ClusterDiscovery.Probed;
-import io.apexkv.admin.ClusterStatus;
 import io.apexkv.admin.NodeProbe.Answer;
+import io.apexkv.admin.WithheldServers;
+import io.apexkv.admin.health.ClusterLag;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.HistoryState;
 import io.apexkv.admin.health.NodeReadiness;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.admin.health.ReplicaLag;
+import io.apexkv.admin.health.Shortage;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.wire.RevisionKeys;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Caches the nodes' descriptions for the HTTP endpoints, and renders {@code /v1/cluster}. */
+/**
+ * Caches this node's view of the cluster for the HTTP endpoints, and renders {@code /v1/cluster}.
+ */
 final class ClusterSurvey {
 
   static final Duration PATIENCE = NodeReadiness.TIMEOUT;
@@ -34,17 +40,21 @@ final class ClusterSurvey {
   private final OnFirstUse<ApexClient> client;
 
   private final BrieflyKept<Optional<ClusterDescription>> own;
-  private final BrieflyKept<ObjectNode> cluster;
+  private final BrieflyKept<ClusterLag.Watched> sample = new BrieflyKept<>(this::watch);
+  private final BrieflyKept<StatusReport> report = new BrieflyKept<>(this::gather);
+  private final BrieflyKept<List<HistoryState>> histories = new BrieflyKept<>(this::askHistories);
 
-  /** Guarded by the lock of {@link #cluster}. */
+  /** Guarded by the lock of {@link #sample}. */
   private final ClusterLag lag = new ClusterLag();
+
+  /** Guarded by the lock of {@link #histories}. */
+  private List<HistoryState> lastHistories = List.of();
 
   ClusterSurvey(ServedNode node) {
     this.node = node;
     client =
         new OnFirstUse<>(() -> node.dialer().client(node.localAddress()).timeout(PATIENCE).build());
     own = new BrieflyKept<>(this::ownNow);
-    cluster = new BrieflyKept<>(this::askAll);
   }
 
   /** What this node says. Empty if it does not answer. */
@@ -63,13 +73,22 @@ final class ClusterSurvey {
     return describeAll(servers.stream().map(one -> new Member(one.node(), one.address())).toList());
   }
 
-  /** The history keyspaces. Empty if their group has no leader, or the leader does not answer. */
-  Optional<List<HistoryState>> histories() {
+  /** The history keyspaces. Without a leader: the last known ones, without their states. */
+  List<HistoryState> histories() {
+    return histories.get();
+  }
+
+  private List<HistoryState> askHistories() {
     boolean hasLeader =
         own().stream()
             .flatMap(told -> told.groups().stream())
             .anyMatch(group -> group.group() == RevisionKeys.GROUP && group.leader() != 0);
-    return hasLeader ? HistoryState.askAll(client.get()) : Optional.empty();
+    List<HistoryState> stale =
+        lastHistories.stream()
+            .map(last -> new HistoryState(last.keyspace(), Optional.empty()))
+            .toList();
+    lastHistories = hasLeader ? HistoryState.askAll(client.get()).orElse(stale) : stale;
+    return lastHistories;
   }
 
   /** The servers in this node's map. If it does not answer, those that it was started with. */
@@ -81,18 +100,29 @@ final class ClusterSurvey {
         .orElse(node.settings().members());
   }
 
-  /** What all nodes say. The caller must not change it. */
-  ObjectNode cluster() {
-    return cluster.get();
+  StatusReport report() {
+    return report.get();
   }
 
-  /** The source of further reports from the other servers that answer. */
-  ClusterStatus peers() {
-    List<Member> peers =
-        members().stream().filter(one -> one.node() != node.settings().node()).toList();
-    ClusterDiscovery found =
-        discover(peers, address -> ClusterDiscovery.probe(node.admin(address)));
-    return new ClusterStatus(found.answering(), node::admin);
+  private StatusReport gather() {
+    ClusterLag.Watched sampled = sample.get();
+    return StatusReport.gather(
+        sampled, sampled.view().surveyKeyspaces(node::admin), histories(), node::admin);
+  }
+
+  /** It does not dial {@link WithheldServers}. */
+  private ClusterLag.Watched watch() {
+    List<Member> members = members();
+    Collection<String> allowed = node.addresses(members).values();
+    Function<String, Probed> probe =
+        address ->
+            allowed.contains(address)
+                ? ClusterDiscovery.probe(node.admin(address))
+                : new Probed(0, address, new Answer.Refused(), null);
+    return lag.watch(
+        ClusterView.of(discover(members, probe), Map.of()),
+        view -> view.refreshed(node::admin),
+        Duration.ofNanos(ReplicaLag.SECOND_LOOK_NANOS));
   }
 
   private ClusterDiscovery discover(List<Member> members, Function<String, Probed> probe) {
@@ -113,45 +143,41 @@ final class ClusterSurvey {
     return new Probed(0, address, answer, null);
   }
 
-  private ObjectNode askAll() {
-    Optional<ClusterDescription> description = own();
-    List<Member> members = members();
-    List<ClusterDescription> answers = describeAll(members);
-    if (lag.update(System.nanoTime(), answers)) {
-      LockSupport.parkNanos(ReplicaLag.SECOND_LOOK_NANOS);
-      answers = describeAll(members);
-      lag.update(System.nanoTime(), answers);
+  ObjectNode cluster() {
+    return node.identity().set("nodes", nodes(sample.get()));
+  }
+
+  ArrayNode nodes(ClusterLag.Watched sampled) {
+    ArrayNode nodes = HttpCall.JSON.createArrayNode();
+    for (NodeView each : sampled.view().nodes()) {
+      boolean isOwn = each.node() == node.settings().node() && !each.innerAddress().isEmpty();
+      String address = isOwn ? each.innerAddress() : each.address();
+      ObjectNode one = nodes.addObject().put("node", each.node()).put("address", address);
+      ClusterDescription told = each.description();
+      if (told == null) {
+        one.put("state", "unreachable");
+      } else {
+        describe(one, told, sampled);
+      }
     }
-    ObjectNode all = node.identity();
-    ArrayNode nodes = all.putArray("nodes");
-    Set<Member> listed = new TreeSet<>(Comparator.comparingInt(Member::node));
-    listed.addAll(members);
-    description.map(node::withheld).ifPresent(listed::addAll);
-    for (Member member : listed) {
-      ObjectNode one =
-          nodes.addObject().put("node", member.node()).put("address", member.address());
-      answers.stream()
-          .filter(told -> told.node() == member.node())
-          .findAny()
-          .ifPresentOrElse(told -> describe(one, told), () -> one.put("state", "unreachable"));
-    }
-    return all;
+    return nodes;
   }
 
   private List<ClusterDescription> describeAll(List<Member> members) {
     return discover(members, this::probe).descriptions();
   }
 
-  private void describe(ObjectNode json, ClusterDescription told) {
+  private static void describe(
+      ObjectNode json, ClusterDescription told, ClusterLag.Watched sampled) {
     json.put("state", HttpCall.label(told.state()))
         .put("durability", HttpCall.label(told.durability()))
         .put("bootCounter", told.bootCounter())
         .put("upMillis", TimeUnit.NANOSECONDS.toMillis(told.upNanos()))
         .put("logBytes", told.logBytes())
         .put("logBudgetBytes", told.logBudgetBytes())
-        .put("diskFull", NodeReadiness.isDiskFull(told))
-        .put("behind", lag.behind(told))
-        .put("lagging", lag.isLagging(told.node()))
+        .put("diskFull", Shortage.isDiskFull(told))
+        .put("behind", sampled.view().behind(told))
+        .put("lagging", sampled.lagging().contains(told.node()))
         .put("reads", told.metrics().gets())
         .put("writes", told.metrics().puts());
     ArrayNode groups = json.putArray("groups");

@@ -1,23 +1,28 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.health.ClusterLag;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.Health;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.client.core.Address;
+import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.ring.Ring;
 import io.apexkv.server.meter.AnswerKind;
 import io.apexkv.server.meter.DurationCounts;
 import io.apexkv.server.meter.RequestKind;
-import io.apexkv.server.tls.CertificateExpiry;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * What the dashboard shows. Latencies and messages are not in a node's description, so this node
@@ -62,7 +67,6 @@ final class DashboardState {
     json.put("clients", node.meters().clients());
     json.put("memoryBytes", node.meters().memoryBytes());
     json.put("memoryBudgetBytes", node.settings().memoryBytes());
-    addExpiring(json.putArray("certificates"));
     ArrayNode messages = json.putArray("messages");
     for (ServedNode.Said said : node.messages().get()) {
       messages
@@ -72,21 +76,6 @@ final class DashboardState {
           .put("text", said.text());
     }
     return json;
-  }
-
-  private void addExpiring(ArrayNode json) {
-    Instant now = Instant.now();
-    for (CertificateExpiry each : node.certificates()) {
-      if (each.needsRenewal(now)) {
-        json.addObject()
-            .put("description", each.kind().description())
-            .put("subject", each.subject())
-            .put("endpoint", each.endpoint())
-            .put("notAfter", each.notAfter().toString())
-            .put("expired", each.isExpired(now))
-            .put("locksOutAllClients", each.locksOutAllClients(now));
-      }
-    }
   }
 
   /** Without redirects and errors, which would make a failing cluster look fast. */
@@ -104,44 +93,32 @@ final class DashboardState {
   }
 
   private JsonNode collect() {
-    var asked =
-        survey.members().stream()
-            .map(
-                member ->
-                    CompletableFuture.supplyAsync(() -> ask(member), Thread::startVirtualThread))
-            .toList();
-    var quorum = CompletableFuture.supplyAsync(keyspaces::all, Thread::startVirtualThread);
     ObjectNode json = node.identity().put("admin", settings.admin());
-    JsonNode nodes = survey.cluster().get("nodes");
-    json.set("nodes", nodes);
-    json.putPOJO("clockwise", clockwise(nodes));
+    ArrayNode details = json.putArray("details");
+    // First, so that the nodes do not count the report's connections as clients.
+    AdminClient.fanOut(survey.members(), this::ask).forEach(one -> one.ifPresent(details::add));
     json.putPOJO(
         "boundsSeconds", Arrays.copyOf(DurationCounts.boundsSeconds(), DurationCounts.BUCKETS - 1));
-    ArrayNode details = json.putArray("details");
-    asked.forEach(answer -> answer.join().ifPresent(details::add));
-    quorum.join().ifPresent(told -> json.set("quorum", told));
-    json.putArray("repairs").addAll(repairs(nodes));
+
+    StatusReport report = survey.report();
+    ClusterView view = report.view();
+    Health health = report.health();
+    json.put("health", health.word());
+    json.put(
+        "effect",
+        health.word().equals(Health.Level.DEGRADED.word()) ? report.effectOnClients() : "");
+    json.putPOJO("problems", report.problems(" --servers HOST:PORT", /* colour= */ false));
+    json.set("nodes", survey.nodes(new ClusterLag.Watched(view, report.lagging())));
+    List<Long> groups = LongStream.rangeClosed(1, view.groups()).boxed().toList();
+    json.putPOJO("leaders", groups.stream().map(view::leaderOf).toList());
+    json.putPOJO(
+        "clockwise", groups.stream().sorted(Comparator.comparingLong(Ring::position)).toList());
+    keyspaces.json(report).ifPresent(told -> json.set("quorum", told));
+    ObjectNode repairs = json.putObject("repairs");
+    for (int id : report.repairs().reports().keySet()) {
+      repairs.putRawValue("" + id, new RawValue(report.repairs().addTo(new Facts(), id).json()));
+    }
     return json;
-  }
-
-  /** Asked last, so that the connections are not counted, and only of nodes that have answered. */
-  private List<ObjectNode> repairs(JsonNode nodes) {
-    var asked =
-        nodes
-            .valueStream()
-            .filter(one -> one.has("groups"))
-            .map(one -> new Member(one.path("node").asInt(), one.path("address").asString()))
-            .toList();
-    return NodeRepairs.forDashboard(node, asked);
-  }
-
-  /** The groups in their order on the ring. */
-  private static List<Long> clockwise(JsonNode nodes) {
-    return nodes.findValues("group").stream()
-        .map(JsonNode::asLong)
-        .distinct()
-        .sorted(Comparator.comparingLong(Ring::position))
-        .toList();
   }
 
   private Optional<ObjectNode> ask(Member member) {

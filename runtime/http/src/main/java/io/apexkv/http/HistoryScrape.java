@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.health.HistoryState;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.server.meter.HistoryTraffic;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
@@ -19,7 +20,7 @@ record KeyspaceScrape(NodeKeyspaces state, MetricFamilies metrics) {
     byKeyspace(
         "oldest_tombstone_seconds",
         "No tombstone on this node is older; 0 if it has none.",
-        holding -> state.oldestTombstoneMillis(holding) / 1e3);
+        holding -> KeyspaceState.oldestTombstoneMillis(state.report(), holding) / 1e3);
     byKeyspace("hints", "Writes that wait here for copies that were away.", Holding::hints);
     byKeyspace(
         "differing_copies",

@@ -50,7 +50,7 @@ final class MetricsPage {
   }
 
   MetricsPage(ServedNode node, ClusterSurvey survey, KeyspacesEndpoint keyspaces) {
-    MultiCollector collector = () -> NodeScrape.of(node, survey.own(), keyspaces);
+    MultiCollector collector = () -> NodeScrape.of(node, survey, keyspaces);
     OnFirstUse<PrometheusRegistry> registry = new OnFirstUse<>(() -> registry(collector));
     text = new BrieflyKept<>(() -> new Text(scrape(registry.get())));
   }

@@ -2,7 +2,8 @@ package io.apexkv.http;
 
 import static io.apexkv.http.HttpCall.label;
 
-import io.apexkv.admin.health.NodeReadiness;
+import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.health.Shortage;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
@@ -46,8 +47,8 @@ final class NodeScrape {
    *
    * @param keyspaces is asked last, so that its connection is not counted
    */
-  static MetricSnapshots of(
-      ServedNode node, Optional<ClusterDescription> description, KeyspacesEndpoint keyspaces) {
+  static MetricSnapshots of(ServedNode node, ClusterSurvey survey, KeyspacesEndpoint keyspaces) {
+    Optional<ClusterDescription> description = survey.own();
     NodeScrape scrape = new NodeScrape();
     scrape.requests(node.meters().requests());
     scrape.disk(node.meters().disk());
@@ -63,15 +64,15 @@ final class NodeScrape {
     description.map(ClusterDescription::groups).ifPresent(scrape::groups);
     if (description.isPresent()) {
       keyspaces.own().ifPresent(state -> new KeyspaceScrape(state, scrape.metrics).collect());
-      NodeRepairs.own(node)
+      node.admin(node.localAddress())
+          .tryCall(NodeConnection::repairs)
           .ifPresent(
               report -> {
                 new StorageMetrics(report, scrape.metrics).collect(description.get(), members);
                 new TxnMetrics(report.transactions(), scrape.metrics).collect();
               });
     }
-    new HistoryScrape(keyspaces.histories(), node.meters().historyTraffic(), scrape.metrics)
-        .collect();
+    new HistoryScrape(survey.histories(), node.meters().historyTraffic(), scrape.metrics).collect();
     return scrape.metrics.build();
   }
 
@@ -240,7 +241,7 @@ final class NodeScrape {
     metrics.gauge(
         "disk_full",
         "1 if the disk has no free space for the log or for the next snapshot.",
-        NodeReadiness.isDiskFull(told) ? 1 : 0);
+        Shortage.isDiskFull(told) ? 1 : 0);
   }
 
   private void groups(List<GroupStatus> groups) {

@@ -75,21 +75,11 @@ public record ServedNode(
     return new AdminClient(dialer(), address, ClusterSurvey.PATIENCE);
   }
 
-  /** The members that this node's description omits. Empty while the node reports no map. */
-  List<Member> withheld(ClusterDescription own) {
-    return admin(localAddress())
-        .tryCall(node -> WithheldServers.of(own, node))
-        .orElse(List.of())
-        .stream()
-        .map(one -> new Member(one.node(), one.address()))
-        .toList();
-  }
-
-  /** The ids of the described and the withheld members. */
+  /** The ids of the described members, and of the withheld ones if the node reports its map. */
   List<Integer> memberIds(ClusterDescription own) {
-    return Stream.concat(
-            own.members().stream().map(ClusterDescription.Member::node),
-            withheld(own).stream().map(Member::node))
+    var withheld = admin(localAddress()).tryCall(node -> WithheldServers.of(own, node));
+    return Stream.concat(own.members().stream(), withheld.orElse(List.of()).stream())
+        .map(ClusterDescription.Member::node)
         .toList();
   }
 

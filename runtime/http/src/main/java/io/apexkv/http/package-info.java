@@ -13,8 +13,8 @@
  *     ListEndpoint      /v1/kv?prefix=, with FirstKeys to merge the groups
  *     WatchEndpoint     /v1/watch
  *     HealthEndpoint    /health/live; /health/ready, with ReadinessCheck
- *     ClusterSurvey     /v1/cluster
- *     KeyspacesEndpoint /v1/keyspaces; it asks by NodeConnection, as the command line does
+ *     ClusterSurvey     /v1/cluster, and the StatusReport for keyspaces and the dashboard
+ *     KeyspacesEndpoint /v1/keyspaces
  *     MetricsPage       /metrics
  *     DashboardFiles    /, and DashboardState for what it shows
  * </pre>

@@ -13,6 +13,7 @@ import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.RunningNode;
+import io.apexkv.server.tls.CertificateExpiry;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
@@ -301,6 +304,32 @@ class HttpFrontTest {
         clockwise = other.ask("GET /dashboard/state").json().get("clockwise").toString();
       }
       assertEquals("[2,4,3,5,1,6]", clockwise);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void theDashboardShowsTheVerdictOfStatus(@TempDir Path directory) throws Exception {
+    try (NodeWithHttp other = NodeWithHttp.start(directory, 1)) {
+      assertEquals("[]", awaitHealth(other, "healthy").get("problems").toString());
+      var expired = new CertificateExpiry(CertificateExpiry.Kind.SERVER, Instant.EPOCH, "CN=a", "");
+      other.served().admin(other.served().localAddress()).reportEndpoint("e:1", List.of(expired));
+
+      JsonNode state = awaitHealth(other, "degraded");
+      assertEquals("an expired certificate locks TLS clients out", state.get("effect").asString());
+      assertTrue(
+          state.at("/problems/0").asString().contains("'CN=a' on etcd endpoint e:1 expired"));
+      assertEquals("[1]", state.get("leaders").toString());
+    }
+  }
+
+  private static JsonNode awaitHealth(NodeWithHttp asked, String health) throws Exception {
+    while (true) {
+      JsonNode state = asked.ask("GET /dashboard/state").json();
+      if (state.path("health").asString("").equals(health)) {
+        return state;
+      }
+      Thread.sleep(50);
     }
   }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.health.GroupReadiness;
 import io.apexkv.admin.health.GroupReadiness.Verdict;
-import io.apexkv.admin.health.ReplicaLag;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
@@ -166,23 +165,6 @@ class ReadinessCheckTest {
     assertTrue(isReady(0, 100, 100));
     assertTrue(isReady(30, 2_900_000, 3_000_000), "one second of writes");
     assertFalse(isReady(60, 4_000_000, 6_000_000), "twenty seconds of writes");
-  }
-
-  @Test
-  void theDashboardSeesWhichNodeLags() {
-    ClusterLag lag = new ClusterLag();
-    ClusterDescription slow = server(3, replica(1, Role.FOLLOWER, 2, 10));
-    for (long sample = 1; sample <= 2; sample++) {
-      lag.update(
-          sample * ReplicaLag.SECOND_LOOK_NANOS,
-          List.of(
-              server(1, replica(1, Role.FOLLOWER, 2, 9000 * sample - 5000)),
-              server(2, replica(1, Role.LEADER, 2, 9000 * sample)),
-              slow));
-    }
-    assertFalse(lag.isLagging(1));
-    assertTrue(lag.isLagging(3));
-    assertEquals(17_990, lag.behind(slow));
   }
 
   private GroupReadiness.Verdict evaluate(

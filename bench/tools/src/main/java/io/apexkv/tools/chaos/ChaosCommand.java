@@ -1,6 +1,7 @@
 package io.apexkv.tools.chaos;
 
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.console.command.AddressConverter;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
@@ -237,7 +238,7 @@ public final class ChaosCommand extends ApexCommand {
             "Leave out one of the two.");
       }
     }
-    ClusterView view = ClusterView.require(servers);
+    ClusterView view = ClusterViews.require(servers);
     RunDirectory directory =
         RunDirectory.make(
             "chaos", dir, history, (long) seconds * rate * HISTORY_BYTES_AN_OPERATION);

@@ -2,8 +2,8 @@ package io.apexkv.tools.chaos;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
+import io.apexkv.admin.health.RepairStatus;
 import io.apexkv.cli.status.NodeScrub;
-import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.tools.trial.TrialCluster;
 import java.io.IOException;

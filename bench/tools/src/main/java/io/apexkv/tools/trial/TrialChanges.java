@@ -1,10 +1,10 @@
 package io.apexkv.tools.trial;
 
 import io.apexkv.admin.MapClient;
-import io.apexkv.cli.status.CatchUp;
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.KeyspaceSurvey;
-import io.apexkv.cli.status.NodeView;
+import io.apexkv.admin.health.ClusterLag;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.KeyspaceSurvey;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.map.ClusterMap;
@@ -100,10 +100,12 @@ public final class TrialChanges {
   public void restart(int node) throws IOException, InterruptedException {
     cluster.stop(node);
     cluster.start(node);
-    CatchUp catchUp = new CatchUp(List.of(node));
+    ClusterLag lag = new ClusterLag();
     await(
         "server " + node + " did not come back",
-        view -> view.takePart(serversOf(view)) && catchUp.isDone(view.serving()));
+        view ->
+            view.takePart(serversOf(view))
+                && lag.haveCaughtUp(view, view.withoutFullDisks(List.of(node))));
   }
 
   /** Waits until all servers take part and the cluster has no move left, and answers the map. */

@@ -2,6 +2,7 @@ package io.apexkv.tools.trial;
 
 import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.admin.bootstrap.Labels;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.local.NewNode;
 import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.process.ClusterFiles;
@@ -15,7 +16,7 @@ import io.apexkv.cli.process.NodeStarter;
 import io.apexkv.cli.process.NodeStarter.Started;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.cli.process.Wipe;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
@@ -202,7 +203,7 @@ public final class TrialCluster implements AutoCloseable {
 
   /** What the nodes and the map say now. */
   ClusterView view() throws IOException {
-    return ClusterView.of(files, present());
+    return ClusterViews.local(files, present());
   }
 
   /** Addresses of the nodes that are not known to have left or to be lost. */

@@ -1,7 +1,7 @@
 package io.apexkv.tools.trial;
 
-import io.apexkv.cli.status.Health;
-import io.apexkv.cli.status.Quorums;
+import io.apexkv.admin.health.Health;
+import io.apexkv.admin.health.Quorums;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;

@@ -140,6 +140,7 @@ class HttpEndToEndTest {
       apex("kill", "" + leader);
       awaitText(page, "#node-" + leader, "unreachable");
       awaitText(page, "#health", "degraded");
+      awaitText(page, "#summary", "every key can still be read and written");
       awaitText(page, "#ring .unknown", "Node " + leader + " does not answer");
       await(page, "document.querySelectorAll('#ring .leads').length === 1");
       click(page, "get");
@@ -149,25 +150,12 @@ class HttpEndToEndTest {
       click(page, "theme");
       assertNotEquals(light, page.eval("getComputedStyle(document.body).backgroundColor"));
       assertChartsCalculate(page);
-      assertKeyspacesCountForHealth(page);
       assertEquals(List.of(), page.takeComplaints());
       page.takeRequests().forEach(asked -> assertTrue(asked.startsWith(url(follower)), asked));
 
       page.call("Network.setBlockedURLs", "{\"urls\":[\"*\"]}");
       awaitText(page, "#notice:not([hidden])", "Open node " + (follower % 3 + 1));
     }
-  }
-
-  /** Of a cluster whose nodes all serve, and whose group has a leader. */
-  private static void assertKeyspacesCountForHealth(Chromium page) throws Exception {
-    String script =
-        """
-        import('./dashboard/cluster.js').then(({ health }) =>
-          ['healthy', 'degraded', 'unavailable']
-            .map((word) => health({ nodes: [], quorum: { health: word } }, new Map([[1, 1]]))[0])
-            .join(' '))\
-        """;
-    assertEquals("healthy degraded unavailable", page.eval(script));
   }
 
   /** Ten reads of 1 to 2 seconds within half a second; and the same across a restart. */

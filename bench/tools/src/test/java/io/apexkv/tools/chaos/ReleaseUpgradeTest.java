@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.checker.linearizability.Verdict;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.map.MapReport;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.cli.process.Signal;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.tools.trial.TrialSnapshot.State;
 import java.io.IOException;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.status.ExampleDescriptions;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.node.ExampleDescriptions;
 import io.apexkv.tools.trial.TrialSnapshot.State;
 import java.util.ArrayList;
 import java.util.List;

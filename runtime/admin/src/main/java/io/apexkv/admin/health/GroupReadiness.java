@@ -42,8 +42,7 @@ public final class GroupReadiness {
       if (group.leader() == 0 && leader == null) {
         leaderless.add(group.group());
       } else {
-        String notReadyReason =
-            notReadyReason(nowNanos, group, leader, NodeReadiness.isDiskFull(own));
+        String notReadyReason = notReadyReason(nowNanos, group, leader, Shortage.isDiskFull(own));
         first = first == null ? notReadyReason : first;
       }
     }

@@ -151,10 +151,6 @@ public final class NodeReadiness {
         .map(state -> "is " + state.name().toLowerCase(Locale.ROOT));
   }
 
-  public static boolean isDiskFull(ClusterDescription node) {
-    return node.diskMode().startsWith("full");
-  }
-
   /** Avoids querying all servers if possible: one hung server would delay each check. */
   private static List<ClusterDescription.Member> possibleLeaders(ClusterDescription own) {
     Set<Integer> leaders =
@@ -182,7 +178,7 @@ public final class NodeReadiness {
       MapReport report = connection.map();
       Optional<String> reason =
           unloadedCopies(node, report.map().keyspaces().rows(), connection.keyspaces())
-              .or(() -> isDiskFull(own) ? Optional.empty() : missingVote(own, report));
+              .or(() -> Shortage.isDiskFull(own) ? Optional.empty() : missingVote(own, report));
       hasStarted = reason.isEmpty() && report.mapLeader() != 0;
       return reason;
     } catch (IOException silent) {

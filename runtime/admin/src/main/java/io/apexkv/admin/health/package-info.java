@@ -1,5 +1,13 @@
 /**
- * A node's states, for all probes and entry points.
+ * The health of a cluster and of a node, for commands, probes and the dashboard.
+ *
+ * <pre>
+ *   ClusterView    one sample of all nodes and of the cluster map; Health judges it
+ *   ReplicaLag     defines "caught up"; ClusterLag applies it to samples, GroupReadiness to one node
+ *   StatusReport   adds keyspaces, repairs and certificates to a sample, and gives the verdict
+ * </pre>
+ *
+ * <p>A probe judges only its own node, so that a problem elsewhere takes no node out of service:
  *
  * <ul>
  *   <li><b>live</b>: its event loop runs ({@link io.apexkv.server.meter.NodeMeters#isLive}).

@@ -1,7 +1,7 @@
 package io.apexkv.cli.backup;
 
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.cli.server.Millis;
-import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
@@ -75,7 +75,8 @@ public final class HintedHandoffBarrier {
 
   /** The keyspace's state, as reported by the nodes of a view. */
   static KeyspaceState stateOf(@Nullable ClusterView view, Keyspace keyspace) {
-    List<KeyspaceState> states = view == null ? List.of() : view.surveyKeyspaces().states();
+    List<KeyspaceState> states =
+        view == null ? List.of() : view.surveyKeyspaces(ClusterView::client).states();
     return states.stream()
         .filter(state -> state.keyspace().id() == keyspace.id())
         .findFirst()

@@ -2,8 +2,8 @@ package io.apexkv.cli.exchange;
 
 import io.apexkv.admin.MapClient;
 import io.apexkv.admin.NodeConnector;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.backup.HintedHandoffBarrier;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.users.UserClient;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.JsonLine;
 import io.apexkv.console.text.ValueText;

@@ -2,8 +2,8 @@ package io.apexkv.cli.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.cli.exchange.SkippedItem.Cause;
-import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;

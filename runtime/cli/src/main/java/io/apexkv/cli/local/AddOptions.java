@@ -1,9 +1,9 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.config.LabelOptions;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.console.command.OptionRange;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Config;

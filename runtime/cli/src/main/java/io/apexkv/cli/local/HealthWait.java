@@ -1,11 +1,12 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.NodeStarter.Started;
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
@@ -53,7 +54,7 @@ final class HealthWait {
 
     /** Asks the nodes whether damage or a disk holds them up, and says so if it does. */
     Optional<String> hindrance(DirOption dir) {
-      return view.surveyRepairs().timeoutDiagnosis(view, dir.toPaste());
+      return view.surveyRepairs(ClusterView::client).timeoutDiagnosis(view, dir.toPaste());
     }
   }
 
@@ -72,7 +73,7 @@ final class HealthWait {
     try (ProgressLine progress = new ProgressLine(screen)) {
       while (true) {
         Started died = firstDead(started);
-        ClusterView view = ClusterView.of(files, cluster, ClusterView.IMPATIENCE);
+        ClusterView view = ClusterViews.local(files, cluster, ClusterView.IMPATIENCE);
         served |= view.health().isAvailable();
         if (died == null ? goal.test(view) : view.health().isAvailable()) {
           return new Result(view, died == null, served, died);

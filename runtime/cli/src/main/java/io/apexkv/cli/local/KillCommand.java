@@ -1,13 +1,14 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.cli.process.Users;
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
@@ -68,7 +69,7 @@ public final class KillCommand extends ApexCommand {
     ClusterFiles files = dir.files();
     LocalCluster cluster = LocalCluster.read(files);
     List<Integer> nodes = NodeChoice.parse(choice).resolve(files, cluster);
-    ClusterView before = ClusterView.of(files, cluster);
+    ClusterView before = ClusterViews.local(files, cluster);
     int hit = 0;
     for (int node : nodes) {
       NodeProcess process = files.pid(node).living();

@@ -1,9 +1,10 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalEtcd;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
@@ -79,7 +80,7 @@ sealed interface NodeChoice {
         }
         yield List.of(node);
       }
-      case Leader() -> List.of(leaderOf(ClusterView.of(files, cluster)));
+      case Leader() -> List.of(leaderOf(ClusterViews.local(files, cluster)));
     };
   }
 

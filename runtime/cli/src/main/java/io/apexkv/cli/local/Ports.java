@@ -2,10 +2,10 @@ package io.apexkv.cli.local;
 
 import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.PortList;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;

@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.config.RecordOptions;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.ClusterLock;
@@ -9,7 +10,7 @@ import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.LocalMigration;
 import io.apexkv.cli.process.NewCluster;
 import io.apexkv.cli.process.Rehearsal;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
@@ -74,7 +75,7 @@ public final class RestartCommand extends ApexCommand {
         restartEndpoint(files, cluster, screen);
         return ExitCodes.OK;
       }
-      ClusterView view = ClusterView.of(files, cluster, RollingRestart.LOOK_PATIENCE);
+      ClusterView view = ClusterViews.local(files, cluster, RollingRestart.LOOK_PATIENCE);
       view.requireNoOutdatedNode();
       cluster = cluster.retain(view::expects);
       NewCluster.requireData(files, cluster, dir);

@@ -1,7 +1,7 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.NodeView;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.client.core.ClusterDescription;
 import java.util.ArrayList;
 import java.util.Comparator;

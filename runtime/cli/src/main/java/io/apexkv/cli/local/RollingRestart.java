@@ -1,5 +1,7 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterLag;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.config.RecordOptions;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
@@ -7,8 +9,7 @@ import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.NodeStarter;
 import io.apexkv.cli.process.NodeStarter.Started;
 import io.apexkv.cli.process.NodeStopper;
-import io.apexkv.cli.status.CatchUp;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
@@ -42,7 +43,7 @@ record RollingRestart(
       List<Integer> later =
           steps.subList(i + 1, steps.size()).stream().flatMap(List::stream).toList();
       expected.addAll(steps.get(i));
-      ClusterView now = ClusterView.of(files, cluster, LOOK_PATIENCE);
+      ClusterView now = ClusterViews.local(files, cluster, LOOK_PATIENCE);
       List<Integer> step = steps.get(i).stream().filter(now::expects).toList();
       requireMajority(step, now);
       restart(step, expected, later);
@@ -99,7 +100,8 @@ record RollingRestart(
   private void awaitCatchUp(
       HealthWait wait, List<Started> started, List<Integer> nodes, List<Integer> later)
       throws IOException {
-    CatchUp catchUp = new CatchUp(nodes);
+    // If a node stopped while another lags on a full disk, no majority could commit.
+    ClusterLag lag = new ClusterLag();
     Duration limit = Duration.ofSeconds(timeoutSeconds);
     HealthWait.Result result =
         wait.await(
@@ -108,7 +110,8 @@ record RollingRestart(
             view ->
                 nodes.stream().noneMatch(view::expects)
                     || !view.quorums().isMajorityOfAll(view.running())
-                    || catchUp.isDone(view.serving()));
+                    || lag.haveCaughtUp(
+                        view, later.isEmpty() ? view.withoutFullDisks(nodes) : nodes));
     if (!result.reached()) {
       throw new UserMistake(
           ExitCodes.FAILED,

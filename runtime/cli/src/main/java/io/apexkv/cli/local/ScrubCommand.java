@@ -1,11 +1,11 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
+import io.apexkv.admin.health.RepairStatus;
 import io.apexkv.cli.status.ClusterCommand;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeScrub;
-import io.apexkv.cli.status.NodeView;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;

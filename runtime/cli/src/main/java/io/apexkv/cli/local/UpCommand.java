@@ -1,5 +1,7 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterLag;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.config.DowntimeOption;
 import io.apexkv.cli.config.NodeOptions;
 import io.apexkv.cli.config.RecordOptions;
@@ -19,8 +21,7 @@ import io.apexkv.cli.process.NodeStopper;
 import io.apexkv.cli.process.PortList;
 import io.apexkv.cli.process.Rehearsal;
 import io.apexkv.cli.process.Signal;
-import io.apexkv.cli.status.CatchUp;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.OptionRange;
@@ -165,7 +166,7 @@ public final class UpCommand extends ApexCommand {
       List<Integer> outdated = lackingOptions(files, cluster, plan, started);
       if (!outdated.isEmpty()) {
         new RollingRestart(files, cluster, dir, recording, timeoutSeconds, screen)
-            .run(ClusterView.of(files, cluster, RollingRestart.LOOK_PATIENCE), outdated);
+            .run(ClusterViews.local(files, cluster, RollingRestart.LOOK_PATIENCE), outdated);
         view = await(files, cluster, List.of(), (result, available) -> "");
       }
       for (int i = 0; i < add.count(); i++) {
@@ -213,7 +214,7 @@ public final class UpCommand extends ApexCommand {
     if (!isRunning(files, saved) && saved.ids().stream().map(saved::port).allMatch(Ports::isFree)) {
       return saved;
     }
-    ClusterView view = ClusterView.of(files, saved);
+    ClusterView view = ClusterViews.local(files, saved);
     view.requireNoOutdatedNode();
     return saved.retain(view::expects);
   }
@@ -242,14 +243,16 @@ public final class UpCommand extends ApexCommand {
     }
     // A node that still lags at the timeout serves, so the start has not failed. Welcome reports
     // it.
-    CatchUp catchUp =
-        new CatchUp(started.stream().map(Started::node).filter(result.view()::expects).toList());
+    List<Integer> awaited =
+        started.stream().map(Started::node).filter(result.view()::expects).toList();
+    ClusterLag lag = new ClusterLag();
     Duration left = Duration.ofSeconds(timeoutSeconds).minusNanos(System.nanoTime() - began);
     // A server that was not started here may hold the level, or run an older program.
     boolean startedAll = started.size() == result.view().nodes().size();
     Predicate<ClusterView> isReady =
         view ->
-            catchUp.isDone(view.serving()) && !(startedAll && view.isBelow(cluster.offeredLevel()));
+            lag.haveCaughtUp(view, view.withoutFullDisks(awaited))
+                && !(startedAll && view.isBelow(cluster.offeredLevel()));
     if (!isReady.test(result.view())) {
       result = new HealthWait(files, cluster, Screen.of(spec)).await(started, left, isReady);
     }

@@ -1,5 +1,9 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.Health;
+import io.apexkv.admin.health.NodeView;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.EtcdPorts;
@@ -7,12 +11,7 @@ import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.LocalHttp;
 import io.apexkv.cli.process.LocalTls;
-import io.apexkv.cli.process.NodeProcess;
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.Health;
-import io.apexkv.cli.status.NodeView;
 import io.apexkv.cli.status.StatusRemarks;
-import io.apexkv.cli.status.StatusReport;
 import io.apexkv.cli.status.StatusTable;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.shell.ShellLine;
@@ -23,7 +22,6 @@ import io.apexkv.console.text.Table;
 import io.apexkv.console.text.Table.Cell;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 
 /** The last output of {@code up}: which nodes run where, and what to try first. */
 final class Welcome {
@@ -111,9 +109,7 @@ final class Welcome {
     }
     return health.isHealthy()
         ? screen.paint(Style.GOOD, "healthy")
-        : screen.paint(
-            Style.WARNING,
-            health.level().name().toLowerCase(Locale.ROOT) + " (" + ShellLine.apex() + " status)");
+        : screen.paint(Style.WARNING, health.word() + " (" + ShellLine.apex() + " status)");
   }
 
   private void paste(String what, String line) {
@@ -125,7 +121,7 @@ final class Welcome {
     table.left("DATA");
     for (NodeView node : view.nodes()) {
       ClusterDescription told = node.description();
-      NodeProcess process = node.process();
+      var process = node.process();
       table.row(
           node.node(),
           told == null ? Cell.of(node.condition().word()) : role(told),

@@ -1,5 +1,6 @@
 package io.apexkv.cli.process;
 
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.shell.ShellLine;
@@ -19,7 +20,8 @@ import java.util.regex.Pattern;
  *
  * @param data the node's data directory
  */
-public record LastHalt(int node, int exitCode, String reason, Path data) {
+public record LastHalt(int node, int exitCode, String reason, Path data)
+    implements ClusterView.Halt {
 
   private static final Pattern LINE =
       Pattern.compile("apex: node \\d+ (?:halted \\(exit code (\\d{1,3})\\): (.*)|starts again)");
@@ -61,11 +63,7 @@ public record LastHalt(int node, int exitCode, String reason, Path data) {
     }
   }
 
-  /**
-   * Describes the halt for {@code status}.
-   *
-   * @param clusterArgs the command-line arguments that select this cluster
-   */
+  @Override
   public String remark(String clusterArgs) {
     String cause = Printable.of(Damage.withoutAdvice(reason)).replaceFirst("[. ]+$", "");
     return "halted with exit code "

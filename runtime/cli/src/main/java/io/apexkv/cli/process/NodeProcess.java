@@ -1,5 +1,6 @@
 package io.apexkv.cli.process;
 
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.shell.Subprocess;
 import io.apexkv.kernel.base.Nullable;
@@ -21,7 +22,7 @@ import java.util.Optional;
  * @param birth when it started, as a text that no other process with this id has. On Linux: the id
  *     of the machine's boot and the clock tick of the start, which do not depend on the wall clock
  */
-public record NodeProcess(long pid, String birth) {
+public record NodeProcess(long pid, String birth) implements NodeView.LocalProcess {
 
   /** A system property that replaces {@code /proc}, so that tests can run as on macOS. */
   static final String PROCFS = "apex.procfs";
@@ -32,23 +33,13 @@ public record NodeProcess(long pid, String birth) {
   private static final int START_FIELD = 19;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  /** What a process is doing. */
-  public enum State {
-    RUNNING,
-    /** Stopped by a signal; it goes on when told to. */
-    PAUSED,
-    /** Some process of another user has this id, and the system hides whose it is. */
-    HIDDEN,
-    GONE
-  }
-
   /** The process that has this id now, or null if there is none. */
   public static @Nullable NodeProcess of(long pid) {
     String birth = birthOf(pid);
     return birth == null ? null : new NodeProcess(pid, birth);
   }
 
-  /** What it is doing now. */
+  @Override
   public State state() {
     if (!birth.equals(birthOf(pid))) {
       return isHidden(pid) ? State.HIDDEN : State.GONE;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;

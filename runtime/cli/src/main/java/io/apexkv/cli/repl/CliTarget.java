@@ -2,8 +2,8 @@ package io.apexkv.cli.repl;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.process.DirOption;
-import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;

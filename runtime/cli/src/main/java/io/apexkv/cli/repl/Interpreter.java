@@ -1,9 +1,9 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.cli.status.MetricsTable;
 import io.apexkv.cli.status.StatusJson;
-import io.apexkv.cli.status.StatusReport;
 import io.apexkv.cli.status.StatusTable;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.Watch;

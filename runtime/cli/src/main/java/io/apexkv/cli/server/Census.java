@@ -7,13 +7,16 @@ import io.apexkv.admin.ClusterStatus;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeProbe;
 import io.apexkv.admin.PermissionErrors;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceSurvey;
+import io.apexkv.admin.health.RepairStatus;
+import io.apexkv.admin.health.Shortage;
 import io.apexkv.cli.status.HistoryCatalog;
-import io.apexkv.cli.status.KeyspaceState;
-import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.status.RepairStatus;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
 import io.apexkv.kernel.base.Nullable;
@@ -35,22 +38,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the servers of a cluster said a moment ago.
+ * The cluster maps and replicas that the servers reported a moment ago, for commands that change
+ * the map. Unlike a {@link ClusterView}, it keeps servers that the map calls lost, and has no
+ * verdict.
  *
  * @param voices at least one
  */
-record Census(List<Voice> voices) implements Liveness.Seen {
+record Census(List<Voice> voices, Map<Integer, KeyspaceReport> keyspaceReports)
+    implements Liveness.Seen {
 
-  /**
-   * What one server said.
-   *
-   * @param keyspaces null if its map has no quorum keyspace
-   */
-  record Voice(
-      String address,
-      ClusterDescription description,
-      MapReport report,
-      @Nullable KeyspaceReport keyspaces) {}
+  /** What one server said. */
+  record Voice(String address, ClusterDescription description, MapReport report) {}
 
   private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
 
@@ -64,23 +62,22 @@ record Census(List<Voice> voices) implements Liveness.Seen {
    * @throws UserMistake if none of them has a map
    */
   static Census take(List<String> addresses) {
-    List<Voice> voices = discover(addresses);
-    if (voices.isEmpty()) {
+    Optional<Census> census = discover(addresses);
+    if (census.isEmpty()) {
       requireRight(addresses.getFirst());
     }
     Deadline deadline = Deadline.after(Reachable.START_TIME);
-    while (voices.isEmpty()
+    while (census.isEmpty()
         && Reachable.listensAny(addresses)
         && deadline.pause(Reachable.RETRY_TIME)) {
-      voices = discover(addresses);
+      census = discover(addresses);
     }
-    if (voices.isEmpty()) {
-      throw new UserMistake(
-          Reachable.CANNOT_CONNECT,
-          "no node at " + String.join(", ", addresses) + " answers with the cluster's map.",
-          "A node has it when it has read its log. Check the nodes with 'apex status'.");
-    }
-    return new Census(voices);
+    return census.orElseThrow(
+        () ->
+            new UserMistake(
+                Reachable.CANNOT_CONNECT,
+                "no node at " + String.join(", ", addresses) + " answers with the cluster's map.",
+                "A node has it when it has read its log. Check the nodes with 'apex status'."));
   }
 
   /** Asks the same cluster again. Empty if no server answers now. */
@@ -89,14 +86,13 @@ record Census(List<Voice> voices) implements Liveness.Seen {
     ClusterDiscovery found =
         new ClusterDiscovery(ANSWER_TIME)
             .expecting(ClusterAffiliation.of(first.address, first.description, first.report.map()));
-    List<Voice> now = voices(askOthers(found.askSeeds(addresses()), map()));
-    return now.isEmpty() ? Optional.empty() : Optional.of(new Census(now));
+    return from(askOthers(found.askSeeds(addresses()), map()));
   }
 
-  private static List<Voice> discover(List<String> seeds) {
+  private static Optional<Census> discover(List<String> seeds) {
     ClusterDiscovery found = new ClusterDiscovery(ANSWER_TIME).askSeeds(seeds);
     ClusterMap map = found.changedMap();
-    return voices(map == null ? found.askMembers() : askOthers(found, map));
+    return from(map == null ? found.askMembers() : askOthers(found, map));
   }
 
   /** Any server may answer at an address, because a survivor's map can be out of date. */
@@ -104,21 +100,26 @@ record Census(List<Voice> voices) implements Liveness.Seen {
     return found.askSeeds(found.unknownServers(map).values());
   }
 
-  private static List<Voice> voices(ClusterDiscovery found) {
-    ClusterMap newest = found.changedMap();
-    Map<Integer, KeyspaceReport> keyspaces =
-        newest == null || newest.keyspaces().rows().isEmpty()
-            ? Map.of()
-            : new ClusterStatus(found.answering(), ANSWER_TIME).keyspaces();
+  private static Optional<Census> from(ClusterDiscovery found) {
     List<Voice> voices = new ArrayList<>();
     for (var node : found.nodes()) {
       ClusterDescription description = node.description();
       MapReport map = node.map();
       if (description != null && map != null) {
-        voices.add(new Voice(node.address(), description, map, keyspaces.get(node.id())));
+        voices.add(new Voice(node.address(), description, map));
       }
     }
-    return voices;
+    ClusterMap newest = found.changedMap();
+    boolean hasKeyspaces = newest != null && !newest.keyspaces().rows().isEmpty();
+    return voices.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Census(voices, hasKeyspaces ? source(voices).keyspaces() : Map.of()));
+  }
+
+  private static ClusterStatus source(List<Voice> voices) {
+    Map<Integer, String> addresses = new TreeMap<>();
+    voices.forEach(voice -> addresses.put(voice.description.node(), voice.address));
+    return new ClusterStatus(addresses, ANSWER_TIME);
   }
 
   /** The report with the newest map. */
@@ -135,21 +136,12 @@ record Census(List<Voice> voices) implements Liveness.Seen {
 
   /** What the servers have of the quorum keyspaces. */
   KeyspaceSurvey keyspaces() {
-    Map<Integer, KeyspaceReport> reports = new TreeMap<>();
-    for (Voice voice : voices) {
-      KeyspaceReport report = voice.keyspaces;
-      if (report != null) {
-        reports.put(voice.description.node(), report);
-      }
-    }
-    return new KeyspaceSurvey(map().keyspaces().rows(), reports);
+    return new KeyspaceSurvey(map().keyspaces().rows(), keyspaceReports);
   }
 
   /** Asks the servers about their damage, repairs and scrubs. */
   RepairStatus repairs() {
-    Map<Integer, String> addresses = new TreeMap<>();
-    voices.forEach(voice -> addresses.put(voice.description.node(), voice.address));
-    return RepairStatus.take(addresses);
+    return new RepairStatus(source(voices).repairs());
   }
 
   /**
@@ -173,7 +165,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
               ? "The cluster has no quorum keyspace."
               : "Give one of these: " + String.join(", ", names) + ".");
     }
-    return new KeyspaceState(keyspace, keyspaces().reports());
+    return new KeyspaceState(keyspace, keyspaceReports);
   }
 
   /** Asks for the keyspaces with history. */
@@ -208,7 +200,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
       return isHeard && isOutOfReach() ? Liveness.READY : Liveness.SILENT;
     }
     boolean isFull =
-        voice.description.diskMode().startsWith("full")
+        Shortage.isDiskFull(voice.description)
             || voice.description.groups().stream().anyMatch(GroupStatus::refusing);
     return isFull ? Liveness.FULL : Liveness.READY;
   }
@@ -225,15 +217,11 @@ record Census(List<Voice> voices) implements Liveness.Seen {
 
   /** The partitions that a server says it leads. */
   long leads(int server) {
-    return groups(server).stream().filter(Census::isLeader).count();
+    return groups(server).stream().filter(status -> status.role() == Role.LEADER).count();
   }
 
   boolean leads(int server, long group) {
-    return status(server, group).filter(Census::isLeader).isPresent();
-  }
-
-  private static boolean isLeader(GroupStatus status) {
-    return status.role() == ClusterDescription.Role.LEADER;
+    return status(server, group).filter(status -> status.role() == Role.LEADER).isPresent();
   }
 
   private List<GroupStatus> groups(int server) {

@@ -2,9 +2,9 @@ package io.apexkv.cli.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.cli.status.KeyspaceState;
-import io.apexkv.cli.status.KeyspaceSurvey;
-import io.apexkv.cli.status.RepairStatus;
+import io.apexkv.admin.health.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceSurvey;
+import io.apexkv.admin.health.RepairStatus;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Printable;

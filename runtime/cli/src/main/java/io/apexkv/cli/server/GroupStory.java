@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.status.RepairStatus;
+import io.apexkv.admin.health.RepairStatus;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.ClusterMap;

@@ -2,6 +2,7 @@ package io.apexkv.cli.server;
 
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.PermissionErrors;
+import io.apexkv.admin.health.HistoryState;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.UnknownOutcomeException;
@@ -14,7 +15,6 @@ import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.http.HistoryState;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
 import java.time.Duration;

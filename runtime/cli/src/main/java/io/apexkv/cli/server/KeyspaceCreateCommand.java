@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.cli.status.HistoryCatalog;
-import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.text.Amounts;
@@ -160,7 +160,7 @@ final class KeyspaceCreateCommand extends MapCommand {
             new MapChange.CreateKeyspace(settings),
             map -> map.keyspaces().named(name) != null);
     Census census = await(changed, now -> awaited(now).isEmpty(), this::progress, WAIT_SECONDS);
-    boolean hasQuorums = census.keyspace(name).quorums().partitionsWithoutQuorum() == 0;
+    boolean hasQuorums = census.keyspace(name).partitionsWithoutQuorum() == 0;
     List<String> sentences = new ArrayList<>();
     sentences.add(
         "Keyspace %s %s: %s, R = %d, W = %d%s."

@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.console.command.ExitCodes;

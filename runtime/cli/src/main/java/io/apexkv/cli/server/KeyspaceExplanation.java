@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.Keyspace;
@@ -34,16 +34,14 @@ record KeyspaceExplanation(KeyspaceState state) {
       return List.of("Keyspace " + keyspace().name() + " has no copies yet, so it can't serve.");
     }
     List<Integer> absent =
-        state
-            .quorums()
-            .absent(
-                Stream.concat(keyspace().copies().stream(), keyspace().next().stream())
-                    .flatMap(List::stream)
-                    .toList());
+        state.absent(
+            Stream.concat(keyspace().copies().stream(), keyspace().next().stream())
+                .flatMap(List::stream)
+                .toList());
     if (absent.isEmpty()) {
       return List.of();
     }
-    long stuck = state.quorums().partitionsWithoutQuorum();
+    long stuck = state.partitionsWithoutQuorum();
     return List.of(
         "The copies of keyspace %s on %s do not answer. %s"
             .formatted(
@@ -77,7 +75,7 @@ record KeyspaceExplanation(KeyspaceState state) {
                 settings.read(),
                 settings.write(),
                 settings.isSloppy() ? ", and fallback servers count too" : "",
-                abilities(state.quorums().answering(partition), settings)));
+                abilities(state.answering(partition), settings)));
     return sentences;
   }
 
@@ -94,16 +92,14 @@ record KeyspaceExplanation(KeyspaceState state) {
         .add("partition", partition)
         .add("servers", keyspace().isPlaced() ? keyspace().copies().get(partition) : List.of())
         .add("absentServers", keyspace().isPlaced() ? absent(partition) : List.of())
-        .add("hasQuorum", !state.quorums().lacksQuorum(partition));
+        .add("hasQuorum", !state.lacksQuorum(partition));
   }
 
   private List<Integer> absent(int partition) {
-    return state
-        .quorums()
-        .absent(
-            Stream.of(keyspace().copies(), keyspace().next())
-                .flatMap(table -> table.get(partition).stream())
-                .toList());
+    return state.absent(
+        Stream.of(keyspace().copies(), keyspace().next())
+            .flatMap(table -> table.get(partition).stream())
+            .toList());
   }
 
   private static String servers(List<Integer> ids) {

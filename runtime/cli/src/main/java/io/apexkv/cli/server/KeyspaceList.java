@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.cli.status.HistoryCatalog;
-import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Style;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.Keyspace;

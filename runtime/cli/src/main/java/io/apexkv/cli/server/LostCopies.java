@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.status.RepairStatus;
+import io.apexkv.admin.health.RepairStatus;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
@@ -21,8 +21,7 @@ record LostCopies(Map<Integer, List<CorruptRange>> byServer) {
     List<Integer> rebuilding =
         repairs.nodesWith(damage -> damage.place().part() == DamagedPart.LOCAL_GROUP);
     for (ServerRow server : census.map().servers()) {
-      Census.Voice voice = census.voice(server.id());
-      KeyspaceReport report = voice == null ? null : voice.keyspaces();
+      KeyspaceReport report = census.keyspaceReports().get(server.id());
       boolean isAwaited =
           (report == null || report.holdings().isEmpty())
               && server.state() != ServerRow.State.LOST

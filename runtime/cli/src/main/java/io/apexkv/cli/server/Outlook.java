@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.status.KeyspaceSurvey;
+import io.apexkv.admin.health.KeyspaceSurvey;
 import io.apexkv.cli.status.MissingCopies;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.map.Assignment;

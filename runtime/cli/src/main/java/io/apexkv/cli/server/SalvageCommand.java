@@ -3,7 +3,7 @@ package io.apexkv.cli.server;
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.RangeText;
-import io.apexkv.cli.status.RepairStatus;
+import io.apexkv.admin.health.RepairStatus;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Durations;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.status.KeyspaceState;
-import io.apexkv.cli.status.KeyspaceSurvey;
+import io.apexkv.admin.health.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceSurvey;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.map.ServerRow;

@@ -1,5 +1,7 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.console.text.Table;

@@ -1,5 +1,7 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;

@@ -2,6 +2,8 @@ package io.apexkv.cli.status;
 
 import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
@@ -50,10 +52,10 @@ public final class Reachable {
           "there is no local cluster in " + ClusterFiles.shown(files.root()) + ".",
           "Give the address of a node " + where + ", or start a cluster: ./apex up");
     }
-    ClusterView view = ClusterView.of(files, LocalCluster.read(files));
+    ClusterView view = ClusterViews.local(files, LocalCluster.read(files));
     Deadline deadline = Deadline.after(START_TIME);
     while (view.answering().isEmpty()) {
-      view = ClusterView.of(files, LocalCluster.read(files), SLOW_ANSWER_TIME);
+      view = ClusterViews.local(files, LocalCluster.read(files), SLOW_ANSWER_TIME);
       if (view.nodes().stream().noneMatch(node -> node.condition() == NodeView.Condition.SILENT)
           || !deadline.pause(RETRY_TIME)) {
         break;
@@ -149,6 +151,6 @@ public final class Reachable {
   public @Nullable ClusterView view() throws IOException {
     return files == null
         ? ClusterView.of(answering)
-        : ClusterView.of(files, LocalCluster.read(files));
+        : ClusterViews.local(files, LocalCluster.read(files));
   }
 }

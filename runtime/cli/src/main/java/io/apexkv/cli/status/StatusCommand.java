@@ -1,5 +1,7 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
@@ -70,12 +72,12 @@ public final class StatusCommand extends ApexCommand {
     Screen screen = Screen.of(spec);
     List<String> given = Stream.concat(addresses.stream(), servers.stream()).toList();
     StatusReport report =
-        StatusReport.collect(given.isEmpty() ? local() : ClusterView.require(given));
+        StatusReport.collect(given.isEmpty() ? local() : ClusterViews.require(given));
     ClusterView view = report.view();
     List<Integer> exposed =
-        given.isEmpty() ? List.of() : view.status(ClusterView.PATIENCE).exposed();
+        given.isEmpty() ? List.of() : view.status(ClusterView::client).exposed();
     PeerPortRisk risk =
-        given.isEmpty() ? PeerPortRisk.NONE : view.status(ClusterView.PATIENCE).peerPortRisk();
+        given.isEmpty() ? PeerPortRisk.NONE : view.status(ClusterView::client).peerPortRisk();
     Optional<LocalEtcdView> etcd =
         given.isEmpty() ? LocalEtcdView.of(dir.files()) : Optional.empty();
     if (json) {
@@ -102,6 +104,6 @@ public final class StatusCommand extends ApexCommand {
 
   private ClusterView local() throws IOException {
     ClusterFiles files = dir.files();
-    return ClusterView.of(files, LocalCluster.read(files));
+    return ClusterViews.local(files, LocalCluster.read(files));
   }
 }

@@ -1,7 +1,11 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.admin.ClusterAffiliation;
-import io.apexkv.cli.process.NodeProcess;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.Health;
+import io.apexkv.admin.health.NodeView;
+import io.apexkv.admin.health.Shortage;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.text.Facts;
@@ -54,19 +58,11 @@ public final class StatusJson {
       view.haltOf(node.node()).ifPresent(halt -> facts.add("exitCode", halt.exitCode()));
       nodes.add(facts);
     }
-    Facts facts = new Facts().add("health", word(health)).add("members", health.members());
+    Facts facts = new Facts().add("health", health.word()).add("members", health.members());
     facts.add("serving", health.serving()).add("leaders", leaders).add("nodes", nodes);
     facts.add("blockedKeys", report.blockedKeys().facts());
     report.keyspaces().addTo(facts).add("historyKeyspaces", report.histories().facts());
     return facts.add("certificates", report.certificates().facts());
-  }
-
-  private static String word(Health health) {
-    Shortage shortage = health.isAvailable() ? health.shortage() : null;
-    if (shortage != null) {
-      return shortage == Shortage.MEMORY ? "refusing-values" : "read-only";
-    }
-    return health.level().name().toLowerCase(Locale.ROOT);
   }
 
   private static Facts facts(NodeView node) {
@@ -74,7 +70,7 @@ public final class StatusJson {
     facts.add("node", node.node());
     facts.add("address", node.address());
     facts.add("state", node.condition().name().toLowerCase(Locale.ROOT));
-    NodeProcess process = node.process();
+    var process = node.process();
     if (process != null) {
       facts.add("pid", process.pid());
     }

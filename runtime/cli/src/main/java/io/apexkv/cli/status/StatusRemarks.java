@@ -2,8 +2,16 @@ package io.apexkv.cli.status;
 
 import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.Health;
+import io.apexkv.admin.health.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceSurvey;
+import io.apexkv.admin.health.NodeView;
+import io.apexkv.admin.health.NodeView.Condition;
+import io.apexkv.admin.health.RepairStatus;
+import io.apexkv.admin.health.Shortage;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.cli.process.DirOption;
-import io.apexkv.cli.status.NodeView.Condition;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.shell.ShellLine;
@@ -17,7 +25,6 @@ import io.apexkv.server.disk.MemoryFileSystem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
@@ -44,31 +51,19 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
 
   /** The verdict first, then what there is to know or do of each node. */
   List<String> all(StatusReport report) {
+    String clusterArgs = local ? toPaste : " --servers HOST:PORT";
     KeyspaceSurvey survey = report.keyspaces();
     RepairStatus repairs = report.repairs();
     List<String> remarks = new ArrayList<>();
     remarks.add(verdict(report));
-    if (!view.outdated().isEmpty()) {
-      remarks.add(
-          ClusterView.outdatedMessage("node", view.outdated())
-              + ": to upgrade, stop them all, and start them with this version");
-    }
-    remarks.addAll(report.certificates().warnings());
-    view.serving().stream()
-        .filter(told -> report.lagging().contains(told.node()))
-        .forEach(told -> remarks.add(lag(told)));
-    repairs
-        .outageMessage(view, local ? toPaste : " --servers HOST:PORT", screen.colour())
-        .ifPresent(remarks::add);
-    remarks.addAll(repairs.problems("node"));
+    remarks.addAll(report.problems(clusterArgs, screen.colour()));
     List<Long> leaderless = view.health().leaderless();
-    remarks.addAll(
-        report.blockedKeys().remarks(leaderless, local ? toPaste : " --servers HOST:PORT"));
+    remarks.addAll(report.blockedKeys().remarks(leaderless, clusterArgs));
     List<Integer> damaged = repairs.nodesWith(one -> one.place().part() == DamagedPart.LOG);
     remarks.addAll(durability(view, screen, damaged));
-    remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));
+    remarks.addAll(moves(view, clusterArgs));
     for (QuorumRisk risk : QuorumRisk.in(view)) {
-      remarks.add(risk.warning(view, local ? toPaste : " --servers HOST:PORT"));
+      remarks.add(risk.warning(view, clusterArgs));
     }
     remarks.addAll(keyspaces(survey));
     remarks.addAll(report.histories().remarks());
@@ -88,7 +83,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
               + (fullDisks.size() == 1 ? " is" : " are")
               + " full: delete keys, or free bytes or inodes outside the data directory; no restart"
               + " is needed");
-      remarks.addAll(report.histories().compactionAdvice(local ? toPaste : " --servers HOST:PORT"));
+      remarks.addAll(report.histories().compactionAdvice(clusterArgs));
     }
     for (NodeView node : view.nodes()) {
       String trouble = trouble(node);
@@ -101,17 +96,6 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       }
     }
     return remarks;
-  }
-
-  private String lag(ClusterDescription told) {
-    long entries = view.behind(told);
-    String gap =
-        String.format(
-            Locale.ROOT, " is %,d %s behind", entries, entries == 1 ? "entry" : "entries");
-    return "node "
-        + told.node()
-        + (entries == 0 ? " has not caught up" : gap)
-        + ": wait for it before you stop another node";
   }
 
   /** How to start the nodes that are down. {@code up} would also start those that have halted. */
@@ -268,7 +252,11 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
               + serving
               + (view.groups() > 1 ? ", " + view.groups() + " groups led" : "");
       case DEGRADED ->
-          screen.paint(Style.WARNING, "degraded") + ": " + serving + "; " + effectOnClients(report);
+          screen.paint(Style.WARNING, "degraded")
+              + ": "
+              + serving
+              + "; "
+              + report.effectOnClients();
       case UNCLEAR ->
           screen.paint(Style.WARNING, "unclear")
               + ": "
@@ -290,26 +278,6 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
                   ? ""
                   : "; no quorum in keyspace " + String.join(", ", withoutQuorum));
     };
-  }
-
-  private static String effectOnClients(StatusReport report) {
-    if (report.certificates().locksOutClients()) {
-      return "an expired certificate locks TLS clients out";
-    }
-    if (!report.repairs().lostRanges().isEmpty()) {
-      return "some keys have no intact copy";
-    }
-    if (!report.blockedKeys().isEmpty()) {
-      return "unfinished transactions block some keys";
-    }
-    // A damaged table may have no known key range.
-    List<Integer> withBadTable =
-        report
-            .repairs()
-            .nodesWith(damage -> damage.isStuck() && damage.place().part() == DamagedPart.TABLE);
-    return withBadTable.isEmpty()
-        ? "every key can still be read and written"
-        : "keys in a damaged table may be unreadable";
   }
 
   private String where(List<Long> leaderless) {

@@ -1,7 +1,10 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.Health;
+import io.apexkv.admin.health.NodeView;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.cli.process.DirOption;
-import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
@@ -86,7 +89,7 @@ public final class StatusTable {
         .left("KNOWN AS");
     for (NodeView node : view.nodes()) {
       ClusterDescription told = node.description();
-      NodeProcess process = node.process();
+      var process = node.process();
       List<Cell> row = new ArrayList<>();
       row.add(Cell.of(node.node()));
       row.add(new Cell(node.condition().word(), styleOf(node)));

@@ -1,8 +1,6 @@
 /**
- * What the nodes of a cluster say, and {@code apex status}, which shows it.
- *
- * <p>{@link io.apexkv.admin.NodeProbe} asks nodes. A {@link io.apexkv.cli.status.ClusterView} has
- * the answers of all nodes, and {@link io.apexkv.cli.status.Health} is the result. {@link
- * io.apexkv.cli.status.StatusTable} and {@link io.apexkv.cli.status.StatusJson} print it.
+ * {@code apex status}, and how commands reach a cluster. {@link io.apexkv.cli.status.ClusterViews}
+ * finds the nodes, {@link io.apexkv.admin.health.StatusReport} judges them, and {@link
+ * io.apexkv.cli.status.StatusTable} and {@link io.apexkv.cli.status.StatusJson} print the report.
  */
 package io.apexkv.cli.status;

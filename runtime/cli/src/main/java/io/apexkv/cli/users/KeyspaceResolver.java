@@ -1,7 +1,7 @@
 package io.apexkv.cli.users;
 
 import io.apexkv.admin.NodeProbe;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.kernel.base.Nullable;

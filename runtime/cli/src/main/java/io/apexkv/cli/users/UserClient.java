@@ -5,7 +5,7 @@ import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.admin.WithheldServers;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;

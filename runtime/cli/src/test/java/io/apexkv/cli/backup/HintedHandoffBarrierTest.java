@@ -3,7 +3,7 @@ package io.apexkv.cli.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceState;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Holding;

@@ -14,7 +14,7 @@ import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.NewCluster;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.cli.process.PortList;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.kernel.Compatibility;
 import java.io.IOException;
@@ -42,7 +42,8 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
     String ports = Ports.someFree(3).toString();
     ApexRun up = apex("up", "--ports", ports, "--timeout", "120").ended(0);
     assertEquals(
-        Compatibility.PROGRAM_LEVEL, ClusterView.of(files(), LocalCluster.read(files())).level());
+        Compatibility.PROGRAM_LEVEL,
+        ClusterViews.local(files(), LocalCluster.read(files())).level());
     assertTrue(up.out().startsWith("Making a cluster of 3"), up::toString);
     assertTrue(up.out().contains("./apex cli --dir"), up::toString);
 

@@ -3,10 +3,11 @@ package io.apexkv.cli.local;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.admin.NodeProbe;
-import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.status.ExampleDescriptions;
-import io.apexkv.cli.status.NodeView;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
+import io.apexkv.cli.status.ExampleViews;
 import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.server.node.ExampleDescriptions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class RestartOrderTest {
     assertEquals(List.of(3), RestartOrder.missingFor(2, led(1, 1, 2)), "3 is down");
     assertEquals(List.of(), RestartOrder.missingFor(2, led(1, 1, 2, 3)));
     assertEquals(List.of(), RestartOrder.missingFor(1, led(0, 1)), "nothing is served anyway");
-    ClusterView alone = new ClusterView(List.of(led(1, 1, 2, 3).nodes().getFirst()));
+    ClusterView alone = ExampleViews.of(List.of(led(1, 1, 2, 3).nodes().getFirst()));
     assertEquals(List.of(), RestartOrder.missingFor(1, alone), "one node can't be spared");
   }
 
@@ -66,6 +67,6 @@ class RestartOrderTest {
       }
       nodes.add(new NodeView(node, "127.0.0.1:" + (7000 + node), null, answer));
     }
-    return new ClusterView(nodes);
+    return ExampleViews.of(nodes);
   }
 }

@@ -12,7 +12,7 @@ import io.apexkv.admin.bootstrap.AddressAnnouncer;
 import io.apexkv.admin.bootstrap.Joining;
 import io.apexkv.admin.bootstrap.Labels;
 import io.apexkv.cli.DirectoryCopies;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.ClusterViews;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
@@ -83,7 +83,7 @@ class AddressesTest {
     List<String> both = List.of(first, old);
     String refusal = assertThrows(UserMistake.class, () -> Reachable.at(both)).getMessage();
     assertTrue(String.valueOf(refusal).contains("although both have the id"), refusal);
-    assertThrows(UserMistake.class, () -> ClusterView.require(both));
+    assertThrows(UserMistake.class, () -> ClusterViews.require(both));
     try (ApexClient client = ApexClient.connect(first + "," + old)) {
       String failure = assertThrows(FailedException.class, () -> client.put("k", "v")).getMessage();
       assertTrue(String.valueOf(failure).startsWith("WRONG_CLUSTER"), failure);

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.cli.repl.Interpreter.Form;
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.ExampleViews;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
@@ -155,7 +156,7 @@ class InterpreterTest {
 
   @Test
   void aKeyspaceThatDoesNotExistFailsAndIsNotReplacedByTheOneBefore() throws Exception {
-    view = new ClusterView(List.of(), null);
+    view = ExampleViews.of(List.of());
     Interpreter interpreter = interpreter(Form.WORDS);
     outcomes.add(new Outcome.Failed("REFUSED: this node knows no quorum keyspace 'typo'"));
     interpreter.run(Statements.parse("USE typo"));

@@ -3,7 +3,7 @@ package io.apexkv.cli.repl;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.apexkv.cli.status.ClusterView;
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.health.Health;
+import io.apexkv.admin.health.KeyspaceState;
+import io.apexkv.admin.health.KeyspaceSurvey;
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.status.Health;
-import io.apexkv.cli.status.KeyspaceState;
-import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
@@ -90,7 +90,7 @@ class KeyspaceOutputTest {
     assertEquals(Health.Level.DEGRADED, raft.with(survey).level());
     reports.put(3, loading);
     assertEquals(Health.Level.UNAVAILABLE, raft.with(survey).level());
-    assertEquals(0, state(true).quorums().partitionsWithoutQuorum(), "server 4 stands in");
+    assertEquals(0, state(true).partitionsWithoutQuorum(), "server 4 stands in");
   }
 
   @Test

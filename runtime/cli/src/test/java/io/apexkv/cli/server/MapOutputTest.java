@@ -32,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** What {@code apex ring} and {@code apex server} say of a map. */
@@ -51,6 +52,7 @@ class MapOutputTest {
   /** These servers answer, and are connected. The first of each target leads; server 4 lags. */
   private Census census(Integer... servers) {
     List<Census.Voice> voices = new ArrayList<>();
+    Map<Integer, KeyspaceReport> reports = new TreeMap<>();
     for (int server : servers) {
       List<GroupStatus> groups = new ArrayList<>();
       for (Assignment partition : map.partitions()) {
@@ -79,9 +81,12 @@ class MapOutputTest {
               groups);
       MapReport report =
           new MapReport(5, 1, List.of(servers), map, opinions, levels.getOrDefault(server, 0));
-      voices.add(new Census.Voice("h:" + server, description, report, keyspaces));
+      voices.add(new Census.Voice("h:" + server, description, report));
+      if (keyspaces != null) {
+        reports.put(server, keyspaces);
+      }
     }
-    return new Census(voices);
+    return new Census(voices, reports);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.server.node.ExampleDescriptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

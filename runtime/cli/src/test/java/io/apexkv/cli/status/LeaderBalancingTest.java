@@ -26,7 +26,7 @@ class LeaderBalancingTest {
       List<String> servers = List.of(settings.localAddress());
       new MapClient(servers, Duration.ofMinutes(1))
           .await("store a map", map -> map.incarnation() != 0);
-      assertEquals(balances, ClusterView.require(servers).balancesLeaders());
+      assertEquals(balances, ClusterViews.require(servers).balancesLeaders());
     }
   }
 }

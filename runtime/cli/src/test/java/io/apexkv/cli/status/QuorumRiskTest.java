@@ -3,6 +3,7 @@ package io.apexkv.cli.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.health.ClusterView;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
@@ -36,7 +37,7 @@ class QuorumRiskTest {
     assertEquals(
         "{'kind':'host','name':'a','nodes':[1,2],'groups':[0,1,2],'keyspaces':[]}"
             .replace('\'', '"'),
-        QuorumRisk.in(new ClusterView(List.of(), map)).getFirst().facts().json());
+        QuorumRisk.in(ExampleViews.of(map)).getFirst().facts().json());
   }
 
   @Test
@@ -94,7 +95,7 @@ class QuorumRiskTest {
   }
 
   private static String warnings(ClusterMap map) {
-    ClusterView view = new ClusterView(List.of(), map);
+    ClusterView view = ExampleViews.of(map);
     return String.join(
         "\n", QuorumRisk.in(view).stream().map(risk -> risk.warning(view, "")).toList());
   }

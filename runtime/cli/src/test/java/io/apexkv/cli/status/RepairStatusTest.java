@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
+import io.apexkv.admin.health.RepairStatus;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
@@ -18,6 +21,7 @@ import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;
 import io.apexkv.kernel.RepairReport.Scrubs;
+import io.apexkv.server.node.ExampleDescriptions;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.ByteBuffer;
@@ -50,7 +54,7 @@ class RepairStatusTest {
       ClusterDescription told = ExampleDescriptions.of(node, List.of(group));
       nodes.add(new NodeView(node, "h:" + node, null, new NodeProbe.Answer.Described(told)));
     }
-    return new ClusterView(nodes);
+    return ExampleViews.of(nodes);
   }
 
   private static RepairStatus survey(RepairReport... reports) {

@@ -5,11 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.health.CertificateSurvey;
+import io.apexkv.admin.health.ClusterLag;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.HistorySurvey;
+import io.apexkv.admin.health.NodeView;
+import io.apexkv.admin.health.RepairStatus;
+import io.apexkv.admin.health.StatusReport;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.TxnReport;
+import io.apexkv.server.node.ExampleDescriptions;
 import io.apexkv.server.tls.CertificateExpiry;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -41,13 +49,19 @@ class StatusReportTest {
               null,
               new NodeProbe.Answer.Described(ExampleDescriptions.of(node, List.of(group)))));
     }
-    return new ClusterView(nodes);
+    return ExampleViews.of(nodes);
   }
 
   private static StatusReport report(ClusterView view, CertificateSurvey certificates) {
-    List<Integer> lagging = StatusReport.watch(view, same -> same, Duration.ofMillis(1)).lagging();
+    List<Integer> lagging =
+        new ClusterLag().watch(view, same -> same, Duration.ofMillis(1)).lagging();
     return new StatusReport(
-        view, view.surveyKeyspaces(), RepairStatus.NONE, lagging, certificates, HistorySurvey.NONE);
+        view,
+        view.surveyKeyspaces(ClusterView::client),
+        RepairStatus.NONE,
+        lagging,
+        certificates,
+        new HistorySurvey(List.of(), List.of()));
   }
 
   private static List<String> remarks(StatusReport report) {
@@ -96,14 +110,6 @@ class StatusReportTest {
         report(cluster(9, 9, true), new CertificateSurvey(Map.of(), Instant.EPOCH))
             .health()
             .isHealthy());
-  }
-
-  @Test
-  void aFollowerThatTrailsByOneSampleDoesNotLag() {
-    ClusterView next = cluster(60_000, 40_000, false);
-    assertEquals(
-        new StatusReport.Watched(next, List.of()),
-        StatusReport.watch(cluster(40_000, 20_000, false), _ -> next, Duration.ofMinutes(1)));
   }
 
   @Test

@@ -1,5 +1,10 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.admin.health.CertificateSurvey;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.HistorySurvey;
+import io.apexkv.admin.health.RepairStatus;
+import io.apexkv.admin.health.StatusReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +20,10 @@ final class StatusReports {
   static StatusReport of(ClusterView view, RepairStatus repairs) {
     return new StatusReport(
         view,
-        view.surveyKeyspaces(),
+        view.surveyKeyspaces(ClusterView::client),
         repairs,
         List.of(),
         new CertificateSurvey(Map.of(), Instant.EPOCH),
-        HistorySurvey.NONE);
+        new HistorySurvey(List.of(), List.of()));
   }
 }

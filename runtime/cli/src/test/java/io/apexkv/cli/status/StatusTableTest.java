@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeProbe;
+import io.apexkv.admin.health.ClusterView;
+import io.apexkv.admin.health.NodeView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.console.text.Screen;
+import io.apexkv.server.node.ExampleDescriptions;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -41,7 +44,7 @@ class StatusTableTest {
   void requestsAreShownHoweverManyTheyAre() {
     long many = 123_456_789;
     List<String> lines =
-        print(new ClusterView(List.of(view(1, ExampleDescriptions.busy(many)))), NARROW);
+        print(ExampleViews.of(List.of(view(1, ExampleDescriptions.busy(many)))), NARROW);
     assertTrue(lines.get(1).contains("  " + many + "  " + many), lines::toString);
   }
 
@@ -99,7 +102,7 @@ class StatusTableTest {
               : new NodeProbe.Answer.Described(ExampleDescriptions.of(node, replicas));
       nodes.add(new NodeView(node, address, null, answer));
     }
-    return new ClusterView(nodes);
+    return ExampleViews.of(nodes);
   }
 
   @Test
@@ -122,7 +125,7 @@ class StatusTableTest {
   @Test
   void aFewGroupsHaveATableOfTheirOwn() {
     ClusterView view =
-        new ClusterView(
+        ExampleViews.of(
             List.of(
                 node(1, Role.LEADER, Role.FOLLOWER),
                 node(2, Role.FOLLOWER, Role.LEADER),
@@ -157,7 +160,7 @@ class StatusTableTest {
             List.of(ExampleDescriptions.group(1, Role.LEADER, 1, 4)),
             "buffered writes and fdatasync (the file system refuses O_DIRECT)",
             8L << 30);
-    List<String> lines = print(new ClusterView(List.of(view(1, told))), WIDE);
+    List<String> lines = print(ExampleViews.of(List.of(view(1, told))), WIDE);
     assertTrue(lines.get(1).contains("100%"), lines::toString);
     assertTrue(lines.get(1).endsWith("buffered"), lines::toString);
     assertTrue(
@@ -173,7 +176,7 @@ class StatusTableTest {
   void aRoleOfALaterServerIsShownAsOther() {
     GroupStatus learner = ExampleDescriptions.group(1, Role.OTHER, 1, 4);
     List<String> lines =
-        print(new ClusterView(List.of(view(2, ExampleDescriptions.of(2, List.of(learner))))), WIDE);
+        print(ExampleViews.of(List.of(view(2, ExampleDescriptions.of(2, List.of(learner))))), WIDE);
     assertTrue(lines.get(1).contains(" other "), lines::toString);
   }
 
@@ -181,7 +184,7 @@ class StatusTableTest {
   void aLeaderWithoutMemoryForValuesIsNotCalledHealthy() {
     GroupStatus refusing = new GroupStatus(1, Role.LEADER, 1, 4, 100, 99, 101, false, true, false);
     ClusterView view =
-        new ClusterView(
+        ExampleViews.of(
             List.of(
                 view(1, ExampleDescriptions.of(1, List.of(refusing))),
                 view(2, leading(Role.FOLLOWER, 9))));
@@ -200,7 +203,7 @@ class StatusTableTest {
     String text =
         String.join(" ", print(new ClusterView(nodes, null, List.of(), 4, List.of(3)), WIDE));
     assertTrue(text.contains("before 0.3.0") && text.contains("runs on node 3"), text);
-    assertFalse(String.join(" ", print(new ClusterView(nodes), WIDE)).contains("0.3.0"));
+    assertFalse(String.join(" ", print(ExampleViews.of(nodes), WIDE)).contains("0.3.0"));
   }
 
   private static ClusterView withFullDisks(Integer... full) {
@@ -217,7 +220,7 @@ class StatusTableTest {
                   List.of(full).contains(node) ? "full (" + mode + ")" : mode,
                   0)));
     }
-    return new ClusterView(nodes);
+    return ExampleViews.of(nodes);
   }
 
   @Test
@@ -245,7 +248,7 @@ class StatusTableTest {
   @Test
   void aFullLogIsNotCalledHealthy() {
     ClusterView full =
-        new ClusterView(
+        ExampleViews.of(
             List.of(
                 view(1, leading(Role.LEADER, 8L << 30)),
                 view(2, leading(Role.FOLLOWER, 9L << 30))));
@@ -257,22 +260,22 @@ class StatusTableTest {
     assertTrue(full.health().whole());
     assertTrue(StatusJson.of(StatusReports.of(full)).startsWith("{\"health\":\"read-only\""));
     ClusterView half =
-        new ClusterView(
+        ExampleViews.of(
             List.of(view(1, leading(Role.LEADER, 8L << 30)), view(2, leading(Role.FOLLOWER, 9))));
     assertFalse(half.health().isHealthy(), "the leader refuses writes");
     ClusterView other =
-        new ClusterView(
+        ExampleViews.of(
             List.of(view(1, leading(Role.LEADER, 9)), view(2, leading(Role.FOLLOWER, 8L << 30))));
     assertTrue(other.health().isHealthy(), "a follower takes what the leader takes");
   }
 
   @Test
   void lessThanOnePercentIsSaidSo() {
-    List<String> little = print(new ClusterView(List.of(view(1, leading(Role.LEADER, 9)))), WIDE);
+    List<String> little = print(ExampleViews.of(List.of(view(1, leading(Role.LEADER, 9)))), WIDE);
     assertTrue(little.get(1).contains(" <1% "), little::toString);
     long percent = (8L << 30) / 100 + 1;
     List<String> more =
-        print(new ClusterView(List.of(view(1, leading(Role.LEADER, percent)))), WIDE);
+        print(ExampleViews.of(List.of(view(1, leading(Role.LEADER, percent)))), WIDE);
     assertTrue(more.get(1).contains("  2% "), more::toString);
   }
 
@@ -287,7 +290,7 @@ class StatusTableTest {
     ClusterDescription told =
         ExampleDescriptions.of(
             1, List.of(ExampleDescriptions.group(1, Role.LEADER, 1, 4)), "O_DIRECT on tmpfs", 9);
-    String text = String.join("\n", print(new ClusterView(List.of(view(1, told))), WIDE));
+    String text = String.join("\n", print(ExampleViews.of(List.of(view(1, told))), WIDE));
     assertTrue(text.contains("tmpfs holds the data of node 1: a reboot loses"), text);
   }
 
@@ -296,7 +299,7 @@ class StatusTableTest {
     ClusterDescription other = ExampleDescriptions.of(1, List.of());
     NodeView view = new NodeView(1, "127.0.0.1:7001", null, new NodeProbe.Answer.Foreign(other));
     assertEquals(NodeView.Condition.FOREIGN, view.condition());
-    String text = String.join("\n", print(new ClusterView(List.of(view)), WIDE));
+    String text = String.join("\n", print(ExampleViews.of(List.of(view)), WIDE));
     assertTrue(text.contains("; node 1 of cluster 000000000000000000000000000000a9 does"), text);
   }
 
@@ -306,7 +309,7 @@ class StatusTableTest {
         ExampleDescriptions.of(1, List.of(ExampleDescriptions.group(1, Role.FOLLOWER, 2, 4)));
     NodeProbe.Answer unknown = new NodeProbe.Answer.Silent("db.internal: unknown host");
     ClusterView view =
-        new ClusterView(
+        ExampleViews.of(
             List.of(
                 new NodeView(1, "localhost:17001", null, new NodeProbe.Answer.Described(told)),
                 new NodeView(2, "127.0.0.1:7002", null, unknown),
@@ -331,7 +334,7 @@ class StatusTableTest {
   }
 
   private static ClusterView degraded() {
-    return new ClusterView(
+    return ExampleViews.of(
         List.of(
             view(
                 1,
@@ -372,7 +375,7 @@ class StatusTableTest {
     List<GroupStatus> groups = List.of(ExampleDescriptions.group(1, Role.LEADER, 1, 4));
     List<String> lines =
         print(
-            new ClusterView(
+            ExampleViews.of(
                 List.of(
                     view(1, ExampleDescriptions.of(1, groups, "O_DIRECT", 2L << 30)),
                     view(2, ExampleDescriptions.of(2, groups, "O_DIRECT", 4L << 30)))),

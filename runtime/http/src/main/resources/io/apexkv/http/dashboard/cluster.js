@@ -1,48 +1,20 @@
 // Shows nodes, leaders, the ring and logs.
 import { detailOf } from "./rates.js";
-import { troubles, upkeep } from "./repairs.js";
+import { upkeep } from "./repairs.js";
 import { ringLegend, ringPicture } from "./ring.js";
 import { byId, bytes, clock, count, duration, element, fill, sum, whole } from "./text.js";
 
 const TONES = { WARN: "warning", ERROR: "bad" };
+const HEALTH_TONES = { healthy: "good", degraded: "warning", unclear: "warning" };
 
 /** By node. The messages of a node stay when it stops answering. */
 const messages = new Map();
-
-/** By group: the leading node, or 0. A node that leads an old term does not count. */
-function leadersOf(nodes) {
-  const replicas = nodes.flatMap((node) => (node.groups ?? []).map((group) => ({ ...group, node: node.node })));
-  const leaders = new Map();
-  for (const [group, ofGroup] of Map.groupBy(replicas, (replica) => replica.group)) {
-    const term = Math.max(...ofGroup.map((replica) => replica.term));
-    leaders.set(group, ofGroup.find((replica) => replica.role === "leader" && replica.term === term)?.node ?? 0);
-  }
-  return leaders;
-}
 
 const shortages = (node) => [
   node.diskFull && "The disk is full.",
   node.logBytes >= node.logBudgetBytes && "The log is full.",
   node.groups?.some((group) => group.memoryFull) && "The memory is full.",
 ].filter(Boolean);
-
-/** The certificates that expire soon, or have expired. */
-const certificates = (state, node) => detailOf(state, node)?.certificates ?? [];
-
-function certificateWarning({ description, subject, endpoint, notAfter, expired }) {
-  const place = endpoint && ` on etcd endpoint ${endpoint}`;
-  return element("p", expired ? "bad" : "warning",
-    `The ${description} "${subject}"${place} ${expired ? "expired" : "expires"} on ${notAfter.slice(0, 10)}.`);
-}
-
-export function health(state, leaders) {
-  if (leaders.size === 0 || [...leaders.values()].includes(0)) return ["no leader", "bad"];
-  if (state.quorum?.health === "unavailable") return ["unavailable", "bad"];
-  const isUnwell = (node) => node.state !== "serving" || shortages(node).length + troubles(state, node).length > 0 ||
-    certificates(state, node).some((certificate) => certificate.locksOutAllClients);
-  if (state.nodes.some(isUnwell) || state.quorum?.health === "degraded") return ["degraded", "warning"];
-  return ["healthy", "good"];
-}
 
 const roleWord = (role) => (role === "no_replica" ? "no replica" : role.replace("_", "-"));
 
@@ -74,8 +46,6 @@ function nodeCard(state, node, leaders) {
       ? facts(node, detailOf(state, node))
       : element("p", "quiet", `Node ${state.node} gets no answer from it.`),
     ...shortages(node).map((shortage) => element("p", "bad", shortage)),
-    ...troubles(state, node),
-    ...certificates(state, node).map(certificateWarning),
     ...upkeep(state, node));
   card.id = `node-${node.node}`;
   card.classList.toggle("leads", led > 0);
@@ -94,15 +64,17 @@ function showHealth(text, tone) {
 }
 
 export function showCluster(state) {
-  const leaders = leadersOf(state.nodes);
+  const leaders = new Map(state.leaders.map((leader, index) => [index + 1, leader]));
   const serving = state.nodes.filter((node) => node.state === "serving").length;
-  showHealth(...health(state, leaders));
+  showHealth(state.health, HEALTH_TONES[state.health] ?? "bad");
+  fill("problems", state.problems.map((problem) => element("li", "", problem)));
   byId("notice").hidden = true;
   byId("summary").textContent = [
     `${serving} of ${count(state.nodes.length, "node")} serving`,
     count(leaders.size, "group"),
     `seen from node ${state.node}`,
-  ].join(" · ");
+    state.effect,
+  ].filter(Boolean).join(" · ");
   fill("nodes", state.nodes.map((node) => nodeCard(state, node, leaders)));
   fill("ring", [ringPicture(state, leaders)]);
   fill("ring-legend", ringLegend(state, leaders));

@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +10,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.server.node.ExampleDescriptions;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

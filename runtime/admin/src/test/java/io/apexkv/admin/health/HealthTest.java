@@ -1,10 +1,11 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.server.node.ExampleDescriptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

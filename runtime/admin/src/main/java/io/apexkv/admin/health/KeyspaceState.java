@@ -1,8 +1,7 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.http.KeyspaceQuorums;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
@@ -11,6 +10,7 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.quorum.storage.Stamp;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,16 +25,61 @@ import java.util.stream.Stream;
  */
 public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
 
-  public KeyspaceQuorums quorums() {
-    return new KeyspaceQuorums(keyspace, reports);
+  /** A server's state for the keyspace; null if it did not respond, or does not serve it now. */
+  public @Nullable Holding holding(int server) {
+    KeyspaceReport report = reports.get(server);
+    return report == null ? null : report.holding(keyspace.id());
   }
 
-  private @Nullable Holding holding(int server) {
-    return quorums().holding(server);
+  /** The states of all servers that serve the keyspace. */
+  public Stream<Holding> holdings() {
+    return reports.values().stream()
+        .map(report -> report.holding(keyspace.id()))
+        .filter(Objects::nonNull);
   }
 
-  private Stream<Holding> holdings() {
-    return quorums().holdings();
+  /** How many servers lack the memory for their copies. */
+  public long serversWithoutMemory() {
+    return holdings().filter(holding -> holding.steps().lacksMemory()).count();
+  }
+
+  /** The given servers that did not respond, or do not serve the keyspace; ascending. */
+  public List<Integer> absent(Collection<Integer> servers) {
+    return servers.stream().filter(server -> holding(server) == null).distinct().sorted().toList();
+  }
+
+  /**
+   * Whether all responding servers serve the keyspace with free memory, and each key has a quorum.
+   */
+  public boolean isHealthy() {
+    return absent(reports.keySet()).isEmpty()
+        && serversWithoutMemory() == 0
+        && partitionsWithoutQuorum() == 0;
+  }
+
+  /** How many partitions {@link #lacksQuorum(int) lack a quorum}. */
+  public long partitionsWithoutQuorum() {
+    return IntStream.range(0, Keyspace.PARTITIONS).filter(this::lacksQuorum).count();
+  }
+
+  /** Whether too few servers answer for the reads of a partition, or for its writes. */
+  public boolean lacksQuorum(int partition) {
+    return answering(partition) < Math.max(keyspace.settings().read(), keyspace.settings().write());
+  }
+
+  /** The servers that count for a partition's quorums. In a move, the fewer of old and new. */
+  public int answering(int partition) {
+    if (!keyspace.isPlaced()) {
+      return 0;
+    }
+    return keyspace.settings().isSloppy()
+        ? answering(reports.keySet())
+        : Math.min(
+            answering(keyspace.copies().get(partition)), answering(keyspace.next().get(partition)));
+  }
+
+  private int answering(Collection<Integer> servers) {
+    return servers.size() - absent(servers).size();
   }
 
   /** Whether a server serves it in the epoch that the map has. */
@@ -69,11 +114,17 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     for (KeyspaceReport report : reports.values()) {
       Holding holding = report.holding(keyspace.id());
       if (holding != null && holding.tombstones() > 0) {
-        ages.add(
-            Duration.ofMillis(Stamp.ageMillis(holding.oldestTombstone(), report.stampMillis())));
+        ages.add(Duration.ofMillis(oldestTombstoneMillis(report, holding)));
       }
     }
     return ages.stream().max(Duration::compareTo);
+  }
+
+  /** No tombstone of a server's holding is older than this; 0 if it has none. */
+  public static long oldestTombstoneMillis(KeyspaceReport report, Holding holding) {
+    return holding.oldestTombstone() == 0
+        ? 0
+        : Stamp.ageMillis(holding.oldestTombstone(), report.stampMillis());
   }
 
   /** The partitions whose copies have different digests, among those that answered. */
@@ -100,18 +151,18 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     if (keyspace.isMoving()) {
       parts.add("moving");
     }
-    List<Integer> idle = quorums().absent(reports.keySet());
+    List<Integer> idle = absent(reports.keySet());
     if (!idle.isEmpty()) {
       parts.add(
           "not served by "
               + Amounts.numbered("server", idle)
               + " (loading, damaged, or out of memory)");
     }
-    long full = quorums().serversWithoutMemory();
+    long full = serversWithoutMemory();
     if (full > 0) {
       parts.add("no memory for their copies on " + Amounts.count(full, "server"));
     }
-    long stuck = quorums().partitionsWithoutQuorum();
+    long stuck = partitionsWithoutQuorum();
     if (stuck > 0) {
       parts.add("no quorum answers for " + stuck + " of " + Keyspace.PARTITIONS + " partitions");
     }
@@ -132,7 +183,7 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
         .add("keys", keys())
         .add("hints", hints())
         .add("differingCopies", differing())
-        .add("partitionsWithoutQuorum", quorums().partitionsWithoutQuorum())
+        .add("partitionsWithoutQuorum", partitionsWithoutQuorum())
         .add("oldestTombstoneMillis", oldestTombstone().orElse(Duration.ZERO).toMillis());
   }
 

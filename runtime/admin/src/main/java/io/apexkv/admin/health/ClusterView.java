@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.admin.AdminClient;
 import io.apexkv.admin.ClusterAffiliation;
@@ -6,30 +6,23 @@ import io.apexkv.admin.ClusterDiscovery;
 import io.apexkv.admin.ClusterStatus;
 import io.apexkv.admin.NodeInfo;
 import io.apexkv.admin.NodeProbe;
-import io.apexkv.cli.process.ClusterFiles;
-import io.apexkv.cli.process.LastHalt;
-import io.apexkv.cli.process.LocalCluster;
-import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
-import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
-import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClusterLevel;
-import io.apexkv.server.disk.DirectoryLock;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,7 +40,7 @@ import java.util.stream.Stream;
 public record ClusterView(
     List<NodeView> nodes,
     @Nullable ClusterMap map,
-    List<LastHalt> halts,
+    List<Halt> halts,
     int level,
     List<Integer> outdated) {
 
@@ -60,7 +53,7 @@ public record ClusterView(
   /** The response timeout for callers that poll. */
   public static final Duration IMPATIENCE = Duration.ofMillis(250);
 
-  private static final Duration KEYSPACE_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration INFO_TIMEOUT = Duration.ofSeconds(2);
 
   public ClusterView {
     nodes = List.copyOf(nodes);
@@ -68,76 +61,19 @@ public record ClusterView(
     outdated = List.copyOf(outdated);
   }
 
-  /** The view of a cluster whose level is unknown. */
-  public ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts) {
-    this(nodes, map, halts, UNKNOWN_LEVEL, List.of());
-  }
+  /** The fatal error that has ended a local node. */
+  public interface Halt {
+    int node();
 
-  /** The view of a cluster in which no node is known to have halted. */
-  public ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
-    this(nodes, map, List.of());
-  }
+    int exitCode();
 
-  /** The view of a cluster that was never changed. */
-  public ClusterView(List<NodeView> nodes) {
-    this(nodes, null);
-  }
-
-  /**
-   * Looks at the processes of a local cluster and asks every node. If some have left or are lost,
-   * this notes it in their directories, so that no later command starts them.
-   */
-  public static ClusterView of(ClusterFiles files, LocalCluster cluster) throws IOException {
-    return of(files, cluster, PATIENCE);
-  }
-
-  /** Looks at a local cluster, with a given response timeout. */
-  public static ClusterView of(ClusterFiles files, LocalCluster cluster, Duration patience)
-      throws IOException {
-    Map<Integer, NodeProcess> processes = new TreeMap<>();
-    Map<Integer, String> running = new TreeMap<>();
-    Map<Integer, String> all = new TreeMap<>();
-    for (int node : cluster.ids()) {
-      all.put(node, cluster.address(node));
-      NodeProcess process = files.pid(node).living();
-      if (process != null) {
-        processes.put(node, process);
-        running.put(node, cluster.address(node));
-      }
-    }
-    // Our own processes come first, because they define the cluster's identity.
-    ClusterView view =
-        of(new ClusterDiscovery(patience).expecting(cluster.id()).ask(running).ask(all), processes);
-    if (processes.isEmpty()) {
-      view.requireNoOriginal(files, cluster);
-    }
-    cluster.ids().stream().filter(view.quorums()::isOut).forEach(files::noteOut);
-    List<LastHalt> halts =
-        view.nodes.stream()
-            .filter(node -> node.condition() == NodeView.Condition.DOWN)
-            .flatMap(node -> LastHalt.of(files, node.node()).stream())
-            .toList();
-    return new ClusterView(view.nodes, view.map, halts, view.level, view.outdated);
-  }
-
-  /** A copy of a local cluster has the ports and the identity of its original. */
-  private void requireNoOriginal(ClusterFiles files, LocalCluster cluster) {
-    List<NodeView> answering =
-        nodes.stream()
-            .filter(node -> node.description() != null && cluster.ids().contains(node.node()))
-            .toList();
-    if (!answering.isEmpty()
-        && answering.stream().noneMatch(node -> DirectoryLock.isHeld(files.data(node.node())))) {
-      throw new UserMistake(
-          "'%s' is a copy of the cluster that is running at %s."
-              .formatted(ClusterFiles.shown(files.root()), answering.getFirst().address()),
-          "To use the copy, stop the original first. For a separate cluster with the same data,"
-              + " use 'apex backup' and 'apex restore'.");
-    }
+    /** Completes "node 1 ...". The arguments select this cluster on a command line. */
+    String remark(String clusterArgs);
   }
 
   /** Adds the other servers of the map, and leaves out nodes that are gone. */
-  private static ClusterView of(ClusterDiscovery found, Map<Integer, NodeProcess> processes) {
+  public static ClusterView of(
+      ClusterDiscovery found, Map<Integer, ? extends NodeView.LocalProcess> processes) {
     ClusterMap map = found.changedMap();
     Map<Integer, NodeView> nodes = new TreeMap<>();
     for (var node : (map == null ? found : found.ask(found.unknownServers(map))).nodes()) {
@@ -164,38 +100,19 @@ public record ClusterView(
     return found.nodes().isEmpty() ? null : of(found, Map.of());
   }
 
-  /**
-   * Looks at the cluster at addresses that a user gave.
-   *
-   * @throws UserMistake if one is not an address, no node answers, or they are of different
-   *     clusters
-   */
-  public static ClusterView require(List<String> addresses) {
-    List<NodeProbe.Answer> answers = ClusterAffiliation.askOneCluster(addresses, PATIENCE);
-    ClusterView view = of(Reachable.answering(addresses, answers));
-    if (view == null) {
-      ConnectionErrors.requireNoRefusal(addresses, answers, ExitCodes.FAILED);
-      throw new UserMistake(
-          ExitCodes.FAILED,
-          "no ApexKV node answers at " + String.join(", ", addresses) + ".",
-          "Check that the nodes run, and that these are their addresses.");
-    }
-    return view;
-  }
-
   /** Returns this view with new answers from the serving nodes. */
-  ClusterView refreshed() {
+  public ClusterView refreshed(Function<String, AdminClient> clients) {
     return new ClusterView(
-        AdminClient.fanOut(nodes, ClusterView::askAgain), map, halts, level, outdated);
+        AdminClient.fanOut(nodes, node -> askAgain(node, clients)), map, halts, level, outdated);
   }
 
-  private static NodeView askAgain(NodeView node) {
+  private static NodeView askAgain(NodeView node, Function<String, AdminClient> clients) {
     ClusterDescription before = node.description();
     if (before == null || !node.isServing()) {
       return node;
     }
     NodeProbe.Answer answer =
-        new ClusterDiscovery(PATIENCE)
+        new ClusterDiscovery(address -> ClusterDiscovery.probe(clients.apply(address)))
             .expecting(ClusterAffiliation.idOf(before))
             .ask(Map.of(node.node(), node.address()))
             .nodes()
@@ -205,30 +122,30 @@ public record ClusterView(
   }
 
   /** Entries that some node knows to be committed, and this node has not applied. */
-  long behind(ClusterDescription node) {
+  public long behind(ClusterDescription node) {
     return node.groups().stream().mapToLong(this::behind).sum();
   }
 
   /** The committed entries that one replica has not applied. */
-  long behind(GroupStatus replica) {
+  public long behind(GroupStatus replica) {
     return replica.role() == Role.NO_REPLICA
         ? 0
         : Math.max(0, commitOf(replica.group()) - replica.applied());
   }
 
   /** The highest commit index that a node reports for a group. */
-  long commitOf(long group) {
+  public long commitOf(long group) {
     return replicas(group).mapToLong(GroupStatus::commit).max().orElse(0);
   }
 
   /** A group's status on each node that has answered. */
-  Stream<GroupStatus> replicas(long group) {
+  public Stream<GroupStatus> replicas(long group) {
     return descriptions()
         .filter(node -> group <= node.groups().size())
         .map(node -> Health.statusOf(group, node));
   }
 
-  Stream<ClusterDescription> descriptions() {
+  public Stream<ClusterDescription> descriptions() {
     return nodes.stream().flatMap(node -> Stream.ofNullable(node.description()));
   }
 
@@ -246,42 +163,37 @@ public record ClusterView(
   }
 
   /** Asks the nodes that serve about the quorum keyspaces, if there are any. */
-  public KeyspaceSurvey surveyKeyspaces() {
+  public KeyspaceSurvey surveyKeyspaces(Function<String, AdminClient> clients) {
     return new KeyspaceSurvey(
         keyspaces(),
-        keyspaces().isEmpty() ? Map.of() : status(NodeView::isServing, PATIENCE).keyspaces());
-  }
-
-  /** Surveys the quorum keyspaces. In a healthy cluster, waits briefly for those that load. */
-  public KeyspaceSurvey surveyKeyspacesPatiently() {
-    Deadline deadline = Deadline.after(KEYSPACE_PATIENCE);
-    KeyspaceSurvey survey = surveyKeyspaces();
-    while (!survey.isWell() && health().isHealthy() && deadline.pause(Reachable.RETRY_TIME)) {
-      survey = surveyKeyspaces();
-    }
-    return survey;
+        keyspaces().isEmpty() ? Map.of() : status(NodeView::isServing, clients).keyspaces());
   }
 
   /** Asks the nodes that answer about their damage, repairs and scrubs. */
-  public RepairStatus surveyRepairs() {
-    return new RepairStatus(status(PATIENCE).repairs());
+  public RepairStatus surveyRepairs(Function<String, AdminClient> clients) {
+    return new RepairStatus(status(clients).repairs());
   }
 
   /** The source of further reports from the nodes that have answered. */
-  ClusterStatus status(Duration timeout) {
-    return status(node -> node.description() != null, timeout);
+  public ClusterStatus status(Function<String, AdminClient> clients) {
+    return status(node -> node.description() != null, clients);
   }
 
-  ClusterStatus status(Predicate<NodeView> included, Duration timeout) {
+  ClusterStatus status(Predicate<NodeView> included, Function<String, AdminClient> clients) {
     return new ClusterStatus(
         nodes.stream()
             .filter(included)
             .collect(Collectors.toMap(NodeView::node, NodeView::address)),
-        timeout);
+        clients);
+  }
+
+  /** Connects to a node with the credentials of this process. */
+  public static AdminClient client(String address) {
+    return AdminClient.of(address, PATIENCE);
   }
 
   /** Why a node that is down has halted, if it has. */
-  Optional<LastHalt> haltOf(int node) {
+  public Optional<Halt> haltOf(int node) {
     return halts.stream().filter(halt -> halt.node() == node).findAny();
   }
 
@@ -327,9 +239,7 @@ public record ClusterView(
         AdminClient.fanOut(
             nodes.stream().filter(NodeView::isServing).toList(),
             node ->
-                AdminClient.of(node.address(), KEYSPACE_PATIENCE)
-                    .tryInfo()
-                    .orElse(NodeInfo.UNKNOWN));
+                AdminClient.of(node.address(), INFO_TIMEOUT).tryInfo().orElse(NodeInfo.UNKNOWN));
     return !infos.isEmpty() && infos.stream().allMatch(info -> info.is("leader_balancing", "yes"));
   }
 
@@ -356,7 +266,7 @@ public record ClusterView(
 
   /** Raft groups, as far as any node tells. */
   public int groups() {
-    return descriptions().findFirst().map(node -> node.groups().size()).orElse(0);
+    return descriptions().mapToInt(node -> node.groups().size()).max().orElse(0);
   }
 
   /** The node that leads a group with a majority behind it; 0 if there is none. */
@@ -374,6 +284,12 @@ public record ClusterView(
         serving().stream().filter(one -> expected.contains(one.node())).toList();
     return them.size() == expected.size()
         && (!quorums().isMajorityOfAll(expected) || Health.allFollow(quorums(), them));
+  }
+
+  /** Leaves out the nodes whose disk is full. No wait helps them to catch up. */
+  public List<Integer> withoutFullDisks(List<Integer> numbers) {
+    var full = descriptions().filter(Shortage::isDiskFull).map(ClusterDescription::node).toList();
+    return numbers.stream().filter(number -> !full.contains(number)).toList();
   }
 
   /** Groups that a node calls itself the leader of. */

@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -60,7 +60,7 @@ public record Quorums(int members, @Nullable ClusterMap map) {
   }
 
   /** Whether a node has left for good, or was declared lost. It must not be started again. */
-  boolean isOut(int node) {
+  public boolean isOut(int node) {
     return isLost(node) || (map != null && map.isGone(node));
   }
 }

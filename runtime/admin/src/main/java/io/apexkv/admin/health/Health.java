@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
@@ -6,6 +6,7 @@ import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Whether a cluster serves, according to what its nodes say at about the same moment.
@@ -44,7 +45,11 @@ public record Health(
      */
     UNCLEAR,
     /** Some keys can't be read or written now. */
-    UNAVAILABLE
+    UNAVAILABLE;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   public Health {
@@ -151,7 +156,7 @@ public record Health(
     return followers;
   }
 
-  static GroupStatus statusOf(long group, ClusterDescription description) {
+  public static GroupStatus statusOf(long group, ClusterDescription description) {
     List<GroupStatus> all = description.groups();
     if (group >= 1 && group <= all.size() && all.get((int) group - 1).group() == group) {
       return all.get((int) group - 1); // the usual place
@@ -166,11 +171,8 @@ public record Health(
 
   /** Includes the quorum keyspaces, which can only make the health worse. */
   public Health with(KeyspaceSurvey survey) {
-    if (!isAvailable() || survey.isWell()) {
-      return this;
-    }
-    boolean servesAll = survey.withoutQuorum().isEmpty() && survey.stampsAhead().isEmpty();
-    return at(servesAll ? Level.DEGRADED : Level.UNAVAILABLE);
+    Level other = survey.level();
+    return isAvailable() && other != Level.HEALTHY ? at(other) : this;
   }
 
   /** Turns HEALTHY into DEGRADED if there is a problem. */
@@ -180,6 +182,14 @@ public record Health(
 
   private Health at(Level other) {
     return new Health(other, members, serving, whole, shortage, refusing, leaderless);
+  }
+
+  /** The verdict in one word. A shortage matters only while every group has a leader. */
+  public String word() {
+    if (shortage == null || !isAvailable()) {
+      return level.word();
+    }
+    return shortage == Shortage.MEMORY ? "refusing-values" : "read-only";
   }
 
   /** Whether nothing is wrong. */

@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.admin.ClusterStatus;
 import io.apexkv.admin.RangeText;
@@ -57,7 +57,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
 
   /** Queries the nodes in a map from node id to address. */
   public static RepairStatus take(Map<Integer, String> addresses) {
-    return new RepairStatus(new ClusterStatus(addresses, ClusterView.PATIENCE).repairs());
+    return new RepairStatus(new ClusterStatus(addresses, ClusterView::client).repairs());
   }
 
   /**
@@ -368,7 +368,7 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
   }
 
   /** Whether {@link #history} has the usage of the fullest disk. Older releases report none. */
-  boolean showsDiskUsage() {
+  public boolean showsDiskUsage() {
     return fullest().filter(node -> node.getValue().disk().isKnown()).isPresent();
   }
 

@@ -1,7 +1,6 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.admin.NodeProbe;
-import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Locale;
@@ -14,7 +13,26 @@ import java.util.Locale;
  * @param answer what it answered to DESCRIBE
  */
 public record NodeView(
-    int node, String address, @Nullable NodeProcess process, NodeProbe.Answer answer) {
+    int node, String address, @Nullable LocalProcess process, NodeProbe.Answer answer) {
+
+  /** The process of a node on this machine. */
+  public interface LocalProcess {
+
+    /** What a process is doing. */
+    enum State {
+      RUNNING,
+      /** Stopped by a signal; it goes on when told to. */
+      PAUSED,
+      /** Some process of another user has this id, and the system hides whose it is. */
+      HIDDEN,
+      GONE
+    }
+
+    long pid();
+
+    /** What it is doing now. */
+    State state();
+  }
 
   /** A node's condition in one word. */
   public enum Condition {
@@ -100,7 +118,7 @@ public record NodeView(
   }
 
   boolean isRunning() {
-    return process == null ? isServing() : process.state() == NodeProcess.State.RUNNING;
+    return process == null ? isServing() : process.state() == LocalProcess.State.RUNNING;
   }
 
   public boolean isServing() {

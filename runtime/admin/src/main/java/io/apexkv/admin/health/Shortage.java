@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /** What is full, so that the leader of a group refuses writes. */
-enum Shortage {
+public enum Shortage {
   /** The log of the leader has reached its budget. Writes go on only while a snapshot does. */
   LOG,
   /** The disk of the leader is full, or no majority has room. */
@@ -55,12 +55,12 @@ enum Shortage {
   }
 
   /** Whether a node can add nothing to its log because its disk is full. */
-  static boolean isDiskFull(ClusterDescription one) {
+  public static boolean isDiskFull(ClusterDescription one) {
     return ErrorCause.DISK_FULL.matches(one.diskMode());
   }
 
   /** How a node writes, also if its disk is full. */
-  static String diskMode(ClusterDescription one) {
+  public static String diskMode(ClusterDescription one) {
     return ErrorCause.DISK_FULL.detail(one.diskMode());
   }
 }

@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Amounts;
@@ -53,7 +53,7 @@ public record CertificateSurvey(Map<CertificateExpiry, List<Integer>> nodes, Ins
                 certificate.notAfter()));
   }
 
-  List<Facts> facts() {
+  public List<Facts> facts() {
     return byUrgency()
         .map(
             each ->

@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.server.node;
 
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
@@ -19,17 +19,18 @@ public final class ExampleDescriptions {
     return of(node, groups, "O_DIRECT and O_DSYNC", 0);
   }
 
-  static ClusterDescription of(int node, List<GroupStatus> groups, String diskMode, long logBytes) {
+  public static ClusterDescription of(
+      int node, List<GroupStatus> groups, String diskMode, long logBytes) {
     return of(node, groups, diskMode, logBytes, new NodeMetrics(10, 20, 30, 40), 0);
   }
 
   /** Node 1 in an incarnation of its cluster. */
-  static ClusterDescription in(long incarnation, List<GroupStatus> groups) {
+  public static ClusterDescription in(long incarnation, List<GroupStatus> groups) {
     return of(1, groups, "O_DIRECT", 0, new NodeMetrics(0, 0, 0, 0), incarnation);
   }
 
   /** Node 1, which leads, after many GETs and as many PUTs. */
-  static ClusterDescription busy(long requests) {
+  public static ClusterDescription busy(long requests) {
     List<GroupStatus> groups = List.of(group(1, Role.LEADER, 1, 4));
     return of(1, groups, "O_DIRECT", 0, new NodeMetrics(requests, requests, 0, 0), 0);
   }

@@ -1,4 +1,4 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The keys that unfinished cross-partition transactions block, oldest first. */
-record BlockedKeys(List<Blocked> rows) {
+public record BlockedKeys(List<Blocked> rows) {
 
   private static final int MAX_LINES = 8;
 
@@ -34,7 +34,7 @@ record BlockedKeys(List<Blocked> rows) {
    *
    * @param toPaste the options that select this cluster
    */
-  List<String> remarks(List<Long> leaderless, String toPaste) {
+  public List<String> remarks(List<Long> leaderless, String toPaste) {
     List<String> lines = new ArrayList<>();
     rows.stream().limit(MAX_LINES).forEach(row -> lines.add(remark(row, leaderless)));
     if (rows.size() > MAX_LINES) {
@@ -72,7 +72,7 @@ record BlockedKeys(List<Blocked> rows) {
     return bytes;
   }
 
-  List<Facts> facts() {
+  public List<Facts> facts() {
     return rows.stream().map(BlockedKeys::facts).toList();
   }
 

@@ -1,4 +1,4 @@
-package io.apexkv.http;
+package io.apexkv.admin.health;
 
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryCallback;

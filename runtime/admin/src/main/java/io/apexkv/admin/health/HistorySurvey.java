@@ -1,13 +1,11 @@
-package io.apexkv.cli.status;
+package io.apexkv.admin.health;
 
-import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.console.shell.ShellLine;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
-import io.apexkv.http.HistoryState;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.meter.HistoryTraffic;
 import java.time.Duration;
@@ -18,34 +16,28 @@ import java.util.Locale;
 /** The history keyspaces of a cluster, and the requests that its nodes have served for them. */
 public record HistorySurvey(List<HistoryState> keyspaces, List<HistoryTraffic> traffic) {
 
-  static final HistorySurvey NONE = new HistorySurvey(List.of(), List.of());
-
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Finds no keyspace while their group has no leader. */
-  static HistorySurvey take(ClusterView view) {
+  /** Asks with the credentials of this process. Finds no keyspace while group 1 has no leader. */
+  static List<HistoryState> ask(ClusterView view) {
     NodeView leader = view.node(view.leaderOf(RevisionKeys.GROUP));
     if (leader == null) {
-      return NONE;
+      return List.of();
     }
     try (ApexClient client =
         NodeConnector.client(List.of(leader.address())).timeout(TIMEOUT).build()) {
-      List<HistoryState> keyspaces = HistoryState.askAll(client).orElse(List.of());
-      return keyspaces.isEmpty()
-          ? NONE
-          : new HistorySurvey(
-              keyspaces, view.status(ClusterClient.RESPONSE_TIMEOUT).historyTraffic());
+      return HistoryState.askAll(client).orElse(List.of());
     }
   }
 
-  List<String> remarks() {
+  public List<String> remarks() {
     return keyspaces.stream()
         .map(state -> "history keyspace " + state.keyspace().name() + ": " + summary(state))
         .toList();
   }
 
   /** How to free a full disk, for each keyspace that has history to discard. */
-  List<String> compactionAdvice(String clusterArgs) {
+  public List<String> compactionAdvice(String clusterArgs) {
     List<String> advice = new ArrayList<>();
     for (HistoryState state : keyspaces) {
       state
@@ -86,7 +78,7 @@ public record HistorySurvey(List<HistoryState> keyspaces, List<HistoryTraffic> t
         + (status.floor() == 0 ? "" : ", compacted at " + status.floor());
   }
 
-  List<Facts> facts() {
+  public List<Facts> facts() {
     List<Facts> all = new ArrayList<>();
     for (HistoryState state : keyspaces) {
       Facts facts = new Facts();
