@@ -583,7 +583,7 @@ public final class Kernel implements Inputs {
     }
     groups.audit(clock.nowNanos());
     raft.transfers.audit();
-    storage.diskSpace.audit();
+    storage.audit();
     cluster.audit();
     frontend.audit();
     replicas.audit();

@@ -64,6 +64,7 @@ final class StorageSubsystem {
     disk.audit();
     wal.audit();
     lsm.audit();
+    diskSpace.audit();
   }
 
   long nextDeadlineNanos(long nowNanos) {

@@ -226,6 +226,9 @@ public final class GroupServices {
       GroupService each = services.valueAt(i);
       each.state().engine().audit(_ -> {});
       each.state().sessions().audit(recounted);
+      if (!each.raft().view().isLoading()) {
+        each.state().audit();
+      }
       acceptedBytes += each.audit();
     }
     gates.budgets().audit(acceptedBytes);

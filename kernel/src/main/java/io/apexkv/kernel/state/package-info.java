@@ -23,5 +23,9 @@
  *   <li><b>draft</b>: the results and the new items of a transaction, before anything changes.
  *   <li><b>part</b>: a hidden key with a piece of a long transaction.
  * </ul>
+ *
+ * <p>Two invariants guard against faults that need long values to do harm. A draft is given to a
+ * running snapshot before its commit, which cannot wait. And an entry counts the stored size of an
+ * item, because only some replicas read it truncated.
  */
 package io.apexkv.kernel.state;

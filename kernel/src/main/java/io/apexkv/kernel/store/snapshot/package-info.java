@@ -14,5 +14,8 @@
  *   <li>{@link io.apexkv.kernel.store.snapshot.SnapshotFiles}: two files a group, and which of them
  *       has the newest snapshot.
  * </ul>
+ *
+ * <p>A save reserves space for one item at a time. So each change of an item must follow its own
+ * {@code mayChange}; the audit checks that, however short the items are.
  */
 package io.apexkv.kernel.store.snapshot;

@@ -32,5 +32,8 @@
  *       {@link io.apexkv.kernel.store.wal.LogCheck} finds all damage of a log, {@link
  *       io.apexkv.kernel.store.wal.LogFileScan} reads one file of it.
  * </ul>
+ *
+ * <p>An entry leaves the shared log only if a snapshot covers it, or if it is parked. A batch
+ * enters only a segment that a durable superblock records, because recovery reads no other.
  */
 package io.apexkv.kernel.store.wal;

@@ -74,6 +74,8 @@ public enum Checker {
   LEASE_ENDS("lease-ends", true, Set.of(), Set.of()),
   /** No kernel halts without a cause. This check is never off. */
   KERNEL_HALT("kernel-halt", false, Set.of(), Set.of()),
+  /** No assertion of a kernel fails. This check is never off either. */
+  KERNEL_INVARIANT("kernel-invariant", false, Set.of(), Set.of()),
   NEWEST("newest", true),
   NO_GOING_BACK("no-going-back", true),
   WRITTEN("written", true),

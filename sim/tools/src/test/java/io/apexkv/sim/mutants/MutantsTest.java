@@ -92,8 +92,11 @@ class MutantsTest {
   @Test
   @Tag("check")
   void aCheckerHuntsAloneUnderTheNameOfARealCheck() {
-    assertEquals(new TreeSet<>(Features.CHECKS), Checker.KERNEL_HALT.offWhileHunting());
-    for (Checker checker : EnumSet.complementOf(EnumSet.of(Checker.KERNEL_HALT))) {
+    EnumSet<Checker> neverOff = EnumSet.of(Checker.KERNEL_HALT, Checker.KERNEL_INVARIANT);
+    for (Checker checker : neverOff) {
+      assertEquals(new TreeSet<>(Features.CHECKS), checker.offWhileHunting());
+    }
+    for (Checker checker : EnumSet.complementOf(neverOff)) {
       assertTrue(Features.CHECKS.contains(checker.check()), checker.check());
       Set<String> on = new TreeSet<>(Features.CHECKS);
       on.removeAll(checker.offWhileHunting());
