@@ -48,6 +48,8 @@ public enum Knob {
   READ_TXN_BYTES(16 << 20),
   /** Heap of the items that are prefetched for long transactions. */
   TXN_PREFETCH_BYTES(32 << 20),
+  /** From this size on, a long transaction waits for that heap. Shorter ones block only briefly. */
+  TXN_PREFETCH_WAIT_BYTES(64 << 10),
   /** Changes that all watches send in one flush. */
   WATCH_FLUSH_BYTES(1 << 20),
   /** Changes that a watch sends in one round-robin turn. */
@@ -63,6 +65,8 @@ public enum Knob {
   SNAPSHOT_SAVE_BYTES(128 << 10),
   /** Data that is loaded from a snapshot in one flush. */
   SNAPSHOT_LOAD_BYTES(256 << 10),
+  /** From this size on, a steady snapshot gives up its file's headroom. Parity needs some. */
+  SNAPSHOT_TRIM_BYTES(16 << 20),
   /** Queued requests of peers for snapshot chunks. Peers retry the others. */
   SNAPSHOT_FETCH_QUEUE(64),
   /** WAL that is read back for an empty learner. Beyond this, a smaller snapshot replaces it. */
@@ -130,6 +134,8 @@ public enum Knob {
   RANGE_TOMBSTONE_BYTES(256 << 10),
   /** Items that scans must skip in a key range before the range is compacted. */
   RANGE_COMPACTION_SKIPS(1 << 16),
+  /** Key ranges of a group in which the skipped items are counted. */
+  RANGE_GARBAGE_RANGES(32),
   /** Deleted keys of a group that were never flushed, and whose tombstones wait for eviction. */
   TOMBSTONE_EVICTION_QUEUE(1 << 14),
   /** Tables whose secondary indexes are searched concurrently. */
@@ -138,6 +144,10 @@ public enum Knob {
   INDEX_SEARCH_BLOCKS(64),
   /** Entries of the tables' expiry indexes that are validated in one flush. */
   EXPIRY_CHECK_KEYS(256),
+  /** Due keys that are read ahead of their expiry: enough to keep a disk busy. */
+  EXPIRY_AHEAD_KEYS(256),
+  /** Keys of a lease that are read ahead of their deletion. */
+  LEASE_AHEAD_KEYS(128, 2, Scope.NODE),
   /** Leased keys and locks that are collected from the tables at once. */
   LEASE_BATCH_KEYS(1024),
   /** Changes that a backup has not fetched yet. Beyond this, its capture ends. */
@@ -159,6 +169,10 @@ public enum Knob {
   MVCC_SEGMENT_KEYS(512),
   /** Heap for cached key counts: enough for about ten million keys. */
   MVCC_COUNT_CACHE_BYTES(8 << 20),
+  /** Creations and deletions that may overtake a scan. After more, its count is not cached. */
+  MVCC_COUNT_RECENT_KEYS(256),
+  /** Keys of an ended lease that are looked up one by one, before a scan is tried. */
+  MVCC_JOIN_LOOKUPS(32),
   /** Changes that garbage collection examines in one entry. */
   MVCC_GC_CHANGES(4096, Scope.CLUSTER),
   /** Items of a dropped keyspace that one entry deletes. */
@@ -195,7 +209,11 @@ public enum Knob {
   /** Items in one anti-entropy response. */
   ANTI_ENTROPY_FETCH_BYTES(256 << 10),
 
-  // Cross-partition reads.
+  // Cross-partition transactions and reads.
+  /** Heap of a coordinator's transactions, beyond which it admits no further one. */
+  TXN_COORDINATOR_BYTES(8 << 20),
+  /** Heap of a coordinator's read plans. One of them may exceed this. */
+  READ_PLAN_BYTES(16 << 20),
 
   /** Results after which a partition ends its page. */
   READ_PAGE_BYTES(1 << 20);

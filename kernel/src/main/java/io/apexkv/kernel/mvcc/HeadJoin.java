@@ -1,5 +1,6 @@
 package io.apexkv.kernel.mvcc;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.wire.ByteRange;
 
@@ -13,9 +14,6 @@ final class HeadJoin {
   /** A point lookup costs about as much as scanning this many heads. */
   private static final int HEADS_PER_LOOKUP = 8;
 
-  /** Lookups before the first scan. The number grows fourfold with each scan that does not pay. */
-  private static final int FIRST_LOOKUPS = 32;
-
   private static final int MAX_CREDIT = 1024;
 
   private final ApplyContext context;
@@ -24,6 +22,8 @@ final class HeadJoin {
   private final MvccKey head = new MvccKey();
   private long keys;
   private long scanAtKeys;
+
+  /** Lookups before the next scan. The number grows fourfold with each scan that does not pay. */
   private long lookups;
 
   /** How many more heads the scan may skip; 0 while keys are looked up. */
@@ -37,7 +37,7 @@ final class HeadJoin {
 
   void begin() {
     keys = 0;
-    lookups = FIRST_LOOKUPS;
+    lookups = context.knobs.get(Knob.MVCC_JOIN_LOOKUPS);
     scanAtKeys = lookups;
     credit = 0;
   }
@@ -46,6 +46,7 @@ final class HeadJoin {
   boolean pin(ByteRange key) {
     head.head(metadata.id, key);
     if (credit == 0 && keys >= scanAtKeys && context.hasTables()) {
+      context.knobs.reached(Knob.MVCC_JOIN_LOOKUPS);
       heads.lower.set(head);
       heads.upper.first(MvccKey.HEADS, metadata.id).prefixEnd();
       heads.begin(true);

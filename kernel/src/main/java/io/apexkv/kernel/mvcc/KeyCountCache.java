@@ -20,8 +20,7 @@ final class KeyCountCache {
   /** About what a segment takes on the heap, besides its two keys. */
   private static final int SEGMENT_BYTES = 192;
 
-  /** A scan that more creations and deletions overtake adds no segment. */
-  private static final int RECENT_KEYS = 256;
+  private static final int RECENT_KEYS = Knob.MVCC_COUNT_RECENT_KEYS.defaultValue();
 
   /** The heads in {@code [from, to)}. */
   static final class Segment {
@@ -137,7 +136,7 @@ final class KeyCountCache {
   }
 
   private boolean hasChanged(Segment segment, long since) {
-    boolean hasChanged = updates - since > RECENT_KEYS;
+    boolean hasChanged = !knobs.allows(Knob.MVCC_COUNT_RECENT_KEYS, updates - since - 1);
     for (long update = since; update < updates && !hasChanged; update++) {
       GrowingBuffer key = recentKeys[(int) (update % RECENT_KEYS)];
       hasChanged = segment.contains(key.buffer(), key.length());

@@ -46,9 +46,6 @@ public final class TxnPrefetcher {
     }
   }
 
-  /** Shorter clauses block the log only briefly, so they do not wait for free heap. */
-  private static final int MIN_WAITING_BYTES = 64 << 10;
-
   private final Knobs knobs;
   private final Placement placement;
   private final MultiGet.Pool pool;
@@ -75,7 +72,7 @@ public final class TxnPrefetcher {
     if (prefetch == null) {
       int bytes = frame.getInt(payload + LongTxn.CLAUSES_BYTES);
       if (!engine.mayWait() || !pool.hasHeap()) {
-        return !engine.mayWait() || bytes < MIN_WAITING_BYTES;
+        return !engine.mayWait() || knobs.allows(Knob.TXN_PREFETCH_WAIT_BYTES, bytes);
       }
       ByteBuffer text = ByteBuffer.allocate(bytes);
       readParts(

@@ -34,9 +34,6 @@ public final class ReadCoordinator {
 
   private static final int PURPOSE_ID = 0x2FC2;
 
-  /** The limit on the heap of all plans. */
-  private static final long MAX_PLAN_BYTES = 16 << 20;
-
   private static final int CLAUSE_BYTES = 96;
 
   /** A plan reserves this for each part. Results of that size need no further memory. */
@@ -118,7 +115,8 @@ public final class ReadCoordinator {
     if (life.state() == NodeState.STOPPING) {
       return life.refusal();
     }
-    return planBytes < MAX_PLAN_BYTES && admission.hasRoom(request) ? null : OVERLOADED;
+    boolean hasHeap = config.knobs().allows(Knob.READ_PLAN_BYTES, planBytes);
+    return hasHeap && admission.hasRoom(request) ? null : OVERLOADED;
   }
 
   private static long planBytes(CrossPartitionRead read) {

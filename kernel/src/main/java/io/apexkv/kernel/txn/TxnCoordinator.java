@@ -2,6 +2,7 @@ package io.apexkv.kernel.txn;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
@@ -91,8 +92,11 @@ public final class TxnCoordinator {
     }
     PendingTxn txn = new PendingTxn(group, command);
     TxnPlan plan = new TxnPlan(clauses, placement);
-    // Half is left for results, so that admitted transactions can finish.
-    if (!reserve(txn, request.bytes + PARTICIPANT_BYTES * plan.groups.length, MAX_BYTES / 2)) {
+    int bytes = request.bytes + PARTICIPANT_BYTES * plan.groups.length;
+    // The rest of MAX_BYTES is left for results, so that admitted transactions can finish.
+    int limitBytes = Math.max(bytes, config.knobs().get(Knob.TXN_COORDINATOR_BYTES));
+    if (!reserve(txn, bytes, limitBytes)) {
+      config.knobs().reached(Knob.TXN_COORDINATOR_BYTES);
       answers.error(request, OVERLOADED);
       return;
     }

@@ -80,7 +80,8 @@ final class TransferNode implements TransferOwner {
             ByteBuffer.allocate(1 << 16),
             new TraceQueue(),
             RepairTracker.detached(),
-            this::halted);
+            this::halted,
+            config.knobs());
     ByteBuffer rows = ByteBuffer.allocate(4096);
     disk.list(rows, 0, 4096, (status, ignored, length) -> files.find(rows, length, () -> {}));
     Wal wal = new Wal(config, disk, NO_LOG, RepairTracker.detached(), this::halted);

@@ -29,8 +29,6 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
   /** See {@link DiskTier#renewables}. */
   record Filter(long lease, long fromMillis, long toMillis, BooleanSupplier needsValues) {}
 
-  private static final int KEYS_AHEAD = 128;
-
   private final Knobs knobs;
   private final LsmEngine engine;
   private final LsmDiskTier diskTier;
@@ -99,10 +97,10 @@ final class LeaseCursor implements Cursor, Engine.IndexVisitor {
   }
 
   private void readAhead() {
-    if (keysAhead < KEYS_AHEAD / 2) {
+    if (keysAhead < knobs.get(Knob.LEASE_AHEAD_KEYS) / 2) {
       keysAhead = 0;
       for (Iterator<ValueRef> next = entries.iterator();
-          next.hasNext() && keysAhead < KEYS_AHEAD; ) {
+          next.hasNext() && knobs.allows(Knob.LEASE_AHEAD_KEYS, keysAhead); ) {
         diskTier.readAhead(next.next(), filter.needsValues().getAsBoolean());
         keysAhead++;
       }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Items;
@@ -22,9 +23,6 @@ import java.util.function.Consumer;
  * and expiry time. A stale entry stays stale, because a changed key is flushed into a new table.
  */
 final class MergedExpiryIndex {
-
-  /** Enough concurrent reads to keep a disk busy. */
-  private static final int KEYS_AHEAD = 256;
 
   private final VersionSet versions;
   private final BlockReader reads;
@@ -158,7 +156,8 @@ final class MergedExpiryIndex {
       ExpiryIndexIterator iterator = due.get(i);
       long address = find(iterator);
       if (address != BlockCache.NONE) {
-        readAhead(iterator, address, dueMillis, Math.max(1, KEYS_AHEAD / due.size()), entries);
+        int keys = Math.max(1, reads.knobs().get(Knob.EXPIRY_AHEAD_KEYS) / due.size());
+        readAhead(iterator, address, dueMillis, keys, entries);
       } else if (!iterator.hasEntry()) {
         readEntry(iterator);
       }
@@ -177,7 +176,10 @@ final class MergedExpiryIndex {
     int shift = BlockCache.offset(address) - begin;
     int end = begin + index.blockBytes(iterator.block());
     int at = Math.max(iterator.at(), begin + Items.HEADER_BYTES);
-    for (int i = 0; i < keys && SecondaryIndex.hasEntry(buffer, shift + at, shift + end); i++) {
+    for (int left = keys;
+        SecondaryIndex.hasEntry(buffer, shift + at, shift + end)
+            && reads.knobs().hasLeft(Knob.EXPIRY_AHEAD_KEYS, left);
+        left--) {
       ahead.set(buffer, shift + at);
       if (ahead.expiresAtMillis() > dueMillis) {
         return;

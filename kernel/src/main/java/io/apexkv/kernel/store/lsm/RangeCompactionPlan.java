@@ -82,7 +82,7 @@ final class RangeCompactionPlan {
     if (priced.isWorthCompacting()) {
       return steps;
     }
-    versions.scans().add(priced);
+    versions.scans().add(priced, reads.knobs());
     return List.of();
   }
 

@@ -223,7 +223,7 @@ final class RangeScan {
       statistics.chargeSeeks(cursors.get(age).seekReads());
     }
     if (garbage > 2 * kept && !hasFailed) {
-      statistics.chargeSkips(page.span(), garbage);
+      statistics.chargeSkips(page.span(), garbage, reads.knobs());
     }
     ByteBuffer rest = page.span().end();
     reader.accept(hasFailed ? null : page.page(rest.equals(whole.end()) ? KeySpan.OPEN : rest));

@@ -5,6 +5,8 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
@@ -38,9 +40,6 @@ public final class SnapshotFiles {
 
   /** More spare room than usual is given only while both files are within so many payloads. */
   private static final int PAIR_TIMES = 3;
-
-  /** A smaller payload keeps its headroom, much of which its parity may need. */
-  private static final long MIN_TRIMMED_BYTES = 16 << 20;
 
   /** There is no file. */
   private static final long ABSENT = 0;
@@ -105,6 +104,7 @@ public final class SnapshotFiles {
   private final TraceQueue traces;
   private final RepairTracker repairs;
   private final Halt halt;
+  private final Knobs knobs;
   private final LongMap<Pair> pairs = new LongMap<>();
   private final List<SnapshotHeader> found = new ArrayList<>();
   private final List<FileId> spoiled = new ArrayList<>();
@@ -123,7 +123,9 @@ public final class SnapshotFiles {
       ByteBuffer buffer,
       TraceQueue traces,
       RepairTracker repairs,
-      Halt halt) {
+      Halt halt,
+      Knobs knobs) {
+    this.knobs = knobs;
     this.repairs = repairs;
     this.traces = traces;
     this.disk = disk;
@@ -573,8 +575,8 @@ public final class SnapshotFiles {
   private boolean isSteady(long group, long payloadBytes) {
     SnapshotHeader newest = newest(group);
     return newest != null
-        && payloadBytes >= MIN_TRIMMED_BYTES
-        && Math.abs(payloadBytes - newest.payloadBytes()) <= payloadBytes / 64;
+        && Math.abs(payloadBytes - newest.payloadBytes()) <= payloadBytes / 64
+        && !knobs.allows(Knob.SNAPSHOT_TRIM_BYTES, payloadBytes);
   }
 
   /**

@@ -123,7 +123,7 @@ public final class Snapshots implements SnapshotScheduler {
     this.losses = losses;
     ByteBuffer[] chunks = {take(config.memory()), take(config.memory())};
     Sectors sectors = Sectors.ofLog(config.cluster(), config.node());
-    files = new SnapshotFiles(disk, sectors, chunks[0], traces, repairs, halt);
+    files = new SnapshotFiles(disk, sectors, chunks[0], traces, repairs, halt, knobs);
     writer = new SnapshotWriter(disk, sectors, chunks, halt);
     reader = new SnapshotReader(disk, sectors, chunks, halt);
     demand = new SnapshotDemand(config, wal);

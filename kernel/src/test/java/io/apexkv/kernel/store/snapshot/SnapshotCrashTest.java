@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.kit.Configs;
@@ -123,7 +124,13 @@ final class SnapshotCrashTest {
     final ByteBuffer[] chunks = {ByteBuffer.allocate(chunkBytes), ByteBuffer.allocate(chunkBytes)};
     final SnapshotFiles files =
         new SnapshotFiles(
-            queue, sectors, chunks[0], new TraceQueue(), RepairTracker.detached(), Node::halted);
+            queue,
+            sectors,
+            chunks[0],
+            new TraceQueue(),
+            RepairTracker.detached(),
+            Node::halted,
+            Knobs.DEFAULT);
     final SnapshotWriter writer = new SnapshotWriter(queue, sectors, chunks, Node::halted);
     final SnapshotReader reader = new SnapshotReader(queue, sectors, chunks, Node::halted);
 

@@ -65,7 +65,14 @@ public record KnobMark(Knob knob) implements Mark {
           MULTI_GET_LOOKUPS,
           READ_TXN_BYTES,
           TXN_PREFETCH_BYTES,
-          LEASE_BATCH_KEYS ->
+          LEASE_BATCH_KEYS,
+          EXPIRY_AHEAD_KEYS,
+          LEASE_AHEAD_KEYS,
+          RANGE_GARBAGE_RANGES,
+          MVCC_COUNT_RECENT_KEYS,
+          MVCC_JOIN_LOOKUPS,
+          SNAPSHOT_TRIM_BYTES,
+          TXN_PREFETCH_WAIT_BYTES ->
           300;
       // Too rare to be required of a campaign.
       case BACKUP_BACKLOG_BYTES, REPAIR_UNFILTERED_BYTES, PENDING_REQUESTS -> Integer.MAX_VALUE;
@@ -96,6 +103,8 @@ public record KnobMark(Knob knob) implements Mark {
       case BACKUP_BACKLOG_BYTES -> Needs.any(FaultKind.RESTORE);
       // The watches of tenants may be refused, but those of the watch clients must begin.
       case NODE_WATCHES -> Needs.clients(ExtraWorkload.WATCHES).negate().and(Plan::hasUsers);
+      case SNAPSHOT_TRIM_BYTES -> Needs.SNAPSHOTS;
+      case MVCC_JOIN_LOOKUPS -> Needs.HISTORY.and(Needs.TABLES);
       case LEARNER_REPLAY_BYTES -> Needs.MOVES;
       case INFLIGHT_APPENDS, LOG_RETENTION_CHUNKS, SNAPSHOT_FETCH_QUEUE -> Needs.PEERS;
       case EXPIRY_BATCH_KEYS, WATCH_FLUSH_BYTES, WATCH_TURN_BYTES -> Needs.TRANSACTIONS;
@@ -119,6 +128,7 @@ public record KnobMark(Knob knob) implements Mark {
           BACKGROUND_SLICE_BYTES,
           RANGE_PASS_SKIPS,
           RANGE_COMPACTION_SKIPS,
+          RANGE_GARBAGE_RANGES,
           TOMBSTONE_EVICTION_QUEUE,
           REPAIR_EVICTED_TOMBSTONES,
           RANGE_TOMBSTONE_BYTES ->
@@ -134,8 +144,14 @@ public record KnobMark(Knob knob) implements Mark {
       case INDEX_INLINE_BYTES -> Needs.TABLES.and(Needs.TRANSACTIONS);
       case TTL_RESET_OUTAGES -> Needs.clients(ExtraWorkload.LOCKS);
       case EXPIRY_BATCH_BYTES -> Needs.TRANSACTIONS;
-      case TXN_PREFETCH_BYTES -> Needs.TABLES.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
-      case EXPIRY_CHECK_KEYS, MULTI_GET_LOOKUPS, READ_TXN_BYTES, LEASE_BATCH_KEYS ->
+      case TXN_PREFETCH_BYTES, TXN_PREFETCH_WAIT_BYTES ->
+          Needs.TABLES.and(Needs.clients(ExtraWorkload.HIDDEN_KEYS));
+      case EXPIRY_CHECK_KEYS,
+          MULTI_GET_LOOKUPS,
+          READ_TXN_BYTES,
+          LEASE_BATCH_KEYS,
+          EXPIRY_AHEAD_KEYS,
+          LEASE_AHEAD_KEYS ->
           Needs.TABLES.and(Needs.TRANSACTIONS);
       case MVCC_CONCURRENT_READS,
           MVCC_PAGE_BYTES,
@@ -144,12 +160,14 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_CURSOR_BYTES,
           MVCC_SEGMENT_KEYS,
           MVCC_COUNT_CACHE_BYTES,
+          MVCC_COUNT_RECENT_KEYS,
           MVCC_GC_CHANGES,
           MVCC_DROP_ITEMS,
           MVCC_EXPIRED_LEASES,
           MVCC_EXPIRED_KEYS ->
           Needs.HISTORY;
-      case READ_PAGE_BYTES -> Needs.clients(ExtraWorkload.CROSS_PARTITION);
+      case READ_PAGE_BYTES, READ_PLAN_BYTES, TXN_COORDINATOR_BYTES ->
+          Needs.clients(ExtraWorkload.CROSS_PARTITION);
       case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
       case QUORUM_READ_BYTES,
           QUORUM_RESPONSE_QUEUE,

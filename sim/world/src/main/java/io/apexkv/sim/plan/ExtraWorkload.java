@@ -31,6 +31,8 @@ public enum ExtraWorkload {
   SALVAGE,
   /** Transactions span partitions. A separate {@link SwarmOption} enables this. */
   CROSS_PARTITION,
+  /** The second quorum keyspace is sloppy, and leaves a server free to keep hints. */
+  HINTS,
   /**
    * The other workloads also send their uncommon requests. Every seed has this. A scenario without
    * it keeps the requests with which it was found.
@@ -56,6 +58,10 @@ public enum ExtraWorkload {
     }
     List<ExtraWorkload> all = new ArrayList<>(swarm.overrides().clients().orElse(drawn));
     all.add(UNCOMMON_REQUESTS);
+    Profile profile = swarm.overrides().profile();
+    if ((profile == Profile.QUORUM || profile == Profile.QUORUM_MOVES) && prng.chance(3, 4)) {
+      all.add(HINTS);
+    }
     return all;
   }
 

@@ -36,7 +36,9 @@ final class KeyspacePlanner {
     Prng prng = Planner.section(plan, 32);
     List<PlannedKeyspace> keyspaces = new ArrayList<>();
     keyspaces.add(new PlannedKeyspace(settings("carts", prng, plan), PlannedKeyspace.NEVER));
-    if (prng.chance(1, 2)) {
+    if (plan.workload().has(ExtraWorkload.HINTS)) {
+      keyspaces.add(new PlannedKeyspace(withStandIns("seen", prng, plan), PlannedKeyspace.NEVER));
+    } else if (prng.chance(1, 2)) {
       KeyspaceSettings settings = settings("seen", prng, plan);
       long dropNanos = prng.chance(1, 3) ? prng.below(10_000_000_000L) : PlannedKeyspace.NEVER;
       boolean isInTime = dropNanos < plan.safetyNanos();
@@ -55,6 +57,14 @@ final class KeyspacePlanner {
     boolean isSloppy = prng.chance(1, 2);
     long graceMillis = KeyspaceSettings.MIN_GRACE_MILLIS << prng.below(4);
     return new KeyspaceSettings(name, drawn.copies, drawn.read, drawn.write, isSloppy, graceMillis);
+  }
+
+  /** A write that needs all copies uses a stand-in as soon as one of them is away. */
+  private static KeyspaceSettings withStandIns(String name, Prng prng, Plan plan) {
+    int servers = Math.min(lastServers(plan), Math.max(3, plan.cluster().founders()));
+    int copies = Math.clamp(servers - 1, 1, USUAL.copies);
+    long graceMillis = KeyspaceSettings.MIN_GRACE_MILLIS << prng.below(4);
+    return new KeyspaceSettings(name, copies, 1, copies, true, graceMillis);
   }
 
   /** The servers that are left if the cluster grants every change. */

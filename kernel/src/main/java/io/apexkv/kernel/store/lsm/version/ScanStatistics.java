@@ -17,8 +17,6 @@ public final class ScanStatistics {
   /** Skipping a small item takes about as long as compacting this many bytes. */
   public static final int SKIP_WORK_BYTES = 128;
 
-  private static final int MAX_RANGES = 32;
-
   /**
    * An ascending key range in which scans have found mostly tombstones and shadowed items.
    *
@@ -74,22 +72,22 @@ public final class ScanStatistics {
     seekBytes = 0;
   }
 
-  public void chargeSkips(KeySpan span, int skips) {
-    add(new GarbageRange(new KeySpan(span.lower(), span.upper(), false), skips, 0));
+  public void chargeSkips(KeySpan span, int skips, Knobs knobs) {
+    add(new GarbageRange(new KeySpan(span.lower(), span.upper(), false), skips, 0), knobs);
   }
 
   /**
    * If the list is full, the range replaces the least skipped range and inherits its count (the
    * Space-Saving algorithm). So every range that is skipped often becomes due.
    */
-  public void add(GarbageRange range) {
+  public void add(GarbageRange range, Knobs knobs) {
     GarbageRange joined = range;
     for (int i = ranges.size() - 1; i >= 0; i--) {
       if (ranges.get(i).touches(range)) {
         joined = joined.union(ranges.remove(i));
       }
     }
-    if (ranges.size() == MAX_RANGES) {
+    if (!knobs.allows(Knob.RANGE_GARBAGE_RANGES, ranges.size())) {
       ranges.sort(Comparator.comparingLong(GarbageRange::skips));
       joined =
           new GarbageRange(
