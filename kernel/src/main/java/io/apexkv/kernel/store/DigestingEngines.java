@@ -65,6 +65,15 @@ public final class DigestingEngines implements EngineFactory {
     return engine(group).digest();
   }
 
+  /** The items in the memtables of all groups. */
+  public long residentItems() {
+    long items = 0;
+    for (int i = engines.first(); i >= 0; i = engines.next(i)) {
+      items += engines.valueAt(i).memtable().size();
+    }
+    return items;
+  }
+
   /** The engine that was made last for a group. */
   public DigestingEngine engine(long group) {
     DigestingEngine engine = engines.get(group);

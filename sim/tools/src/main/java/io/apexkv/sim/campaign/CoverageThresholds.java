@@ -36,6 +36,7 @@ public final class CoverageThresholds {
       faults(missing, totals);
     }
     undecided(missing, totals);
+    profiles(missing, totals);
     if (runs >= SEEDS_FOR_MARKS) {
       for (MarkTally tally : totals.marks()) {
         if (tally.isMissing()) {
@@ -70,6 +71,7 @@ public final class CoverageThresholds {
       liveness(missing, totals);
     }
     undecided(missing, totals);
+    profiles(missing, totals);
     return missing;
   }
 
@@ -87,6 +89,20 @@ public final class CoverageThresholds {
               + " %. Regenerate it with --write-corpus");
     }
     return missing;
+  }
+
+  /** Most seeds of a profile hit its marks. A third must, less a margin for chance. */
+  private static void profiles(List<String> missing, Totals totals) {
+    for (Map.Entry<String, Long> mark : totals.table(Totals.PROFILE_SEEDS).entrySet()) {
+      long seeds = mark.getValue();
+      long hit = totals.table(Totals.PROFILE_HITS).getOrDefault(mark.getKey(), 0L);
+      long minimum = seeds / 3 - 1;
+      if (hit < minimum) {
+        missing.add(
+            (mark.getKey() + " was hit in " + hit + " of " + seeds)
+                + (" seeds, expected at least " + minimum));
+      }
+    }
   }
 
   private static void undecided(List<String> missing, Totals totals) {

@@ -61,6 +61,9 @@ public record KernelWork(
                     ? Determinism.runTwice(plan, kernels, off)
                     : new Run(plan, kernels, off).run());
     Totals one = Totals.of(result, Features.MARKS);
+    if (plans.keepsProfile()) {
+      one.countProfile(plans.config(seed).overrides().profile());
+    }
     one.count("runsTwice", twice ? 1 : 0);
     if (!result.passed()) {
       one.fail(shrunk(FailedSeed.of(result), plan, kernels, shrinking));

@@ -35,6 +35,11 @@ public record PlanOptions(boolean membership, boolean features, boolean keyspace
         : Variants.parse(seed, variant);
   }
 
+  /** Whether the plans are those of their profiles, without any override. */
+  boolean keepsProfile() {
+    return !variant.contains(","); // a field beside the focus; without one, a plan is mixed
+  }
+
   /** The options as command-line arguments. */
   List<String> words() {
     List<String> words = new ArrayList<>();

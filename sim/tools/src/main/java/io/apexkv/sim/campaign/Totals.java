@@ -3,6 +3,7 @@ package io.apexkv.sim.campaign;
 import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.Profile;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.search.Corpus;
 import java.io.Serializable;
@@ -10,6 +11,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -23,6 +25,10 @@ public final class Totals implements Serializable {
 
   /** Beyond this many failures, only the seed is kept. */
   public static final int MAX_FAILURES = 1000;
+
+  // By profile and mark: the profile's seeds, and those that hit the mark.
+  static final String PROFILE_SEEDS = "profileSeeds";
+  static final String PROFILE_HITS = "profileHits";
 
   private static final long serialVersionUID = 1;
   private static final String SUMS = "sums";
@@ -64,7 +70,7 @@ public final class Totals implements Serializable {
       one.count(FAULT_SEEDS, Map.of(kind.label(), 1L));
     }
     for (Mark mark : counted) {
-      long hits = result.marks().getOrDefault(mark.label(), 0L);
+      long hits = result.hits(mark);
       one.marks.put(mark.label(), MarkTally.of(mark, mark.isEnabledBy(result.plan()), hits));
     }
     OverlapTotals.count(result, one);
@@ -86,6 +92,15 @@ public final class Totals implements Serializable {
     one.count("events", events);
     one.count("simulatedNanos", simulatedNanos);
     return one;
+  }
+
+  /** Counts whether this one run has hit the marks that its profile aims at. */
+  void countProfile(Profile profile) {
+    for (String label : profile.marks()) {
+      String key = "mark '" + label + "' of the profile " + profile.label();
+      count(PROFILE_SEEDS, Map.of(key, 1L));
+      count(PROFILE_HITS, Map.of(key, Objects.requireNonNull(marks.get(label)).runs()));
+    }
   }
 
   private void countExemptions(RunResult result) {

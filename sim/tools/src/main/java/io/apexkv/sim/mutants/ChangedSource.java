@@ -36,7 +36,7 @@ public record ChangedSource(
           }
         }
       } else {
-        addNearest(line, executable, affected);
+        addNearest(text.get(line - 1).isBlank() ? line + 1 : line, executable, affected);
       }
     }
     return affected;

@@ -8,6 +8,7 @@ import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Profile;
 import io.apexkv.sim.plan.SwarmConfig;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
@@ -167,6 +168,35 @@ class CampaignMinimumTest {
     counted = List.of(new Closed(true));
     assertMissing("mark 'closed' was never hit, though 200 seeds enable it: nobody comes here");
     assertEquals(List.of(), missing(120));
+  }
+
+  @Test
+  void aThirdOfAProfilesSeedsMustHitItsMarksLessOne() {
+    assertEquals(List.of(), missingOfElections(5, 0));
+    assertEquals(List.of(), missingOfElections(18, 5));
+    assertEquals(
+        List.of(
+            "mark 'leader gone before first commit' of the profile elections was hit in 4 of 18"
+                + " seeds, expected at least 5"),
+        missingOfElections(18, 4));
+  }
+
+  private static List<String> missingOfElections(int seeds, int hitting) {
+    Profile profile = Profile.ELECTIONS;
+    Totals sum = new Totals();
+    for (int seed = 0; seed < seeds; seed++) {
+      SortedMap<String, Long> marks = new TreeMap<>();
+      marks.put(profile.marks().getFirst(), seed < hitting ? 1L : 0L);
+      Plan plan = Features.plan(profile.config(seed));
+      Totals one =
+          Totals.of(
+              new RunResult(
+                  plan, null, 1, 1, 1, 1, 1, 0, 0, 1, 1, 1, false, new TreeMap<>(), marks),
+              Features.MARKS);
+      one.countProfile(profile);
+      sum.add(one);
+    }
+    return CoverageThresholds.missingForVariants(sum);
   }
 
   @Test

@@ -61,7 +61,7 @@ class ChangedCommandTest {
     Files.createDirectories(checkout.resolve(".git"));
     String commit = "-c user.name=a -c user.email=a@b -c commit.gpgsign=false commit -m old";
     for (String command : List.of("init", "add .", commit)) {
-      new Installation(checkout).git(command.split(" ")).orElseThrow();
+      assertTrue(new Installation(checkout).git(command.split(" ")).isPresent(), command);
     }
     write(KNOBS, SOURCE);
   }

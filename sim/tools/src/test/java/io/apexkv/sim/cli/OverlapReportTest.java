@@ -41,6 +41,7 @@ class OverlapReportTest {
             false,
             new TreeMap<>(),
             new TreeMap<>(),
+            new TreeMap<>(),
             new TreeMap<>(met),
             new TreeMap<>(idle));
     totals.add(Totals.of(result, List.of()));

@@ -231,6 +231,7 @@ class PageInBrowserTest {
             false,
             new TreeMap<>(),
             new TreeMap<>(marks),
+            new TreeMap<>(marks),
             new TreeMap<>(met),
             new TreeMap<>());
     return Totals.of(

@@ -22,14 +22,22 @@ public abstract class SimClient {
   private static final long PERIOD_NANOS = 500_000_000;
   private static final long COST_PER_PERIOD = 30_000;
 
+  /** About the cost of a median run, with half as much again. */
+  private static final long RUN_BUDGET = 450_000;
+
+  /** The pause after each operation at twice the run's budget, and beyond. */
+  private static final long MAX_PAUSE_NANOS = 500_000_000;
+
   protected final World world;
   private int submitted;
   private int completed;
   private boolean isStopped;
+  private boolean hasBudget;
   private boolean checksRejections = true;
 
   protected SimClient(World world) {
     this.world = world;
+    hasBudget = world.plan().workload().has(ExtraWorkload.COST_BUDGET);
   }
 
   /** Sets whether the rejection of a request fails {@link #VALIDATION}. */
@@ -39,6 +47,11 @@ public abstract class SimClient {
 
   /** Begins to work. */
   public abstract void start();
+
+  /** Resumes the full rate, so that the checks of the healed cluster see the usual load. */
+  public final void endBudget() {
+    hasBudget = false;
+  }
 
   /** Invokes nothing more; what is under way may still be answered. */
   public void stop() {
@@ -94,7 +107,13 @@ public abstract class SimClient {
     long now = world.nowNanos();
     int pace = now < world.plan().safetyNanos() ? world.plan().workload().pace() : 1;
     boolean isOverBudget = world.traceHash().cost() > (1 + now / PERIOD_NANOS) * COST_PER_PERIOD;
-    return 1 + (isOverBudget ? nanos * pace : nanos / pace);
+    return 1 + (isOverBudget ? nanos * pace : nanos / pace) + budgetPauseNanos();
+  }
+
+  /** The extra time between two operations, which grows with the run's cost beyond its budget. */
+  protected final long budgetPauseNanos() {
+    long excess = Math.clamp(world.traceHash().cost() - RUN_BUDGET, 0, RUN_BUDGET);
+    return hasBudget ? MAX_PAUSE_NANOS * excess / RUN_BUDGET : 0;
   }
 
   /** Does something after a delay, unless it is stopped by then. */

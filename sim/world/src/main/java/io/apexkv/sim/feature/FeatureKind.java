@@ -19,7 +19,8 @@ import java.util.function.UnaryOperator;
  */
 public final class FeatureKind {
 
-  private record OwnMark(String label, String story, Predicate<Plan> needs, int withinSeeds)
+  private record OwnMark(
+      String label, String story, Predicate<Plan> needs, int withinSeeds, boolean isLate)
       implements Mark {
     @Override
     public boolean isEnabledBy(Plan plan) {
@@ -68,7 +69,18 @@ public final class FeatureKind {
 
   /** Declares a mark so rare that a campaign needs {@code withinSeeds} seeds to require it. */
   public Mark mark(String label, String story, Predicate<Plan> needs, int withinSeeds) {
-    marks.add(new OwnMark(label, story, isIn.and(needs), withinSeeds));
+    marks.add(new OwnMark(label, story, isIn.and(needs), withinSeeds, false));
+    return marks.getLast();
+  }
+
+  /** Declares a {@linkplain Mark#isLate late} mark that every plan with the feature may hit. */
+  public Mark lateMark(String label, String story) {
+    return lateMark(label, story, Needs.NOTHING, Mark.USUAL_SEEDS);
+  }
+
+  /** Declares a {@linkplain Mark#isLate late} mark. */
+  public Mark lateMark(String label, String story, Predicate<Plan> needs, int withinSeeds) {
+    marks.add(new OwnMark(label, story, isIn.and(needs), withinSeeds, true));
     return marks.getLast();
   }
 

@@ -85,6 +85,8 @@ public enum Exemption implements Mark {
   READ_ONLY_HOT_KEYS(527, "With little memory, the transactions of `hot-keys` only read."),
   DELAYED_HOT_KEY_CLIENT(
       527, "The last client's frame is still on the network, so others may lead by 25 more."),
+  OVERLOADED_COORDINATOR(
+      527, "A coordinator with a tiny heap rejects requests, in no fair order. `hot-keys` is off."),
   APPLYING_BACKLOG(
       600, "A node has applied 50 entries during 100 flushes that `busy-loop` counts as empty."),
   OVERTAKEN_GET(

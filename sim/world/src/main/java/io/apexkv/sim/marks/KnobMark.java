@@ -72,7 +72,8 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_COUNT_RECENT_KEYS,
           MVCC_JOIN_LOOKUPS,
           SNAPSHOT_TRIM_BYTES,
-          TXN_PREFETCH_WAIT_BYTES ->
+          TXN_PREFETCH_WAIT_BYTES,
+          SNAPSHOT_FETCH_QUEUE ->
           300;
       // Too rare to be required of a campaign.
       case BACKUP_BACKLOG_BYTES, REPAIR_UNFILTERED_BYTES, PENDING_REQUESTS -> Integer.MAX_VALUE;
@@ -166,8 +167,10 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_EXPIRED_LEASES,
           MVCC_EXPIRED_KEYS ->
           Needs.HISTORY;
-      case READ_PAGE_BYTES, READ_PLAN_BYTES, TXN_COORDINATOR_BYTES ->
-          Needs.clients(ExtraWorkload.CROSS_PARTITION);
+      // These limits exempt a plan from the check of hot keys, so few plans have them.
+      case READ_PLAN_BYTES, TXN_COORDINATOR_BYTES ->
+          Needs.clients(ExtraWorkload.CROSS_PARTITION).and(plan -> plan.seed() % 5 == 0);
+      case READ_PAGE_BYTES -> Needs.clients(ExtraWorkload.CROSS_PARTITION);
       case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
       case QUORUM_READ_BYTES,
           QUORUM_RESPONSE_QUEUE,

@@ -25,4 +25,12 @@ public interface Mark {
 
   /** A campaign that enables it in so many seeds must have gone there. */
   int withinSeeds();
+
+  /**
+   * Whether the mark belongs to a phase after the faults, such as a drill or a final check. Other
+   * marks count only while faults are active.
+   */
+  default boolean isLate() {
+    return false;
+  }
 }

@@ -33,6 +33,8 @@ public enum ExtraWorkload {
   CROSS_PARTITION,
   /** The second quorum keyspace is sloppy, and leaves a server free to keep hints. */
   HINTS,
+  /** Clients slow down once a run is expensive. Every seed has this. */
+  COST_BUDGET,
   /**
    * The other workloads also send their uncommon requests. Every seed has this. A scenario without
    * it keeps the requests with which it was found.
@@ -57,7 +59,7 @@ public enum ExtraWorkload {
       }
     }
     List<ExtraWorkload> all = new ArrayList<>(swarm.overrides().clients().orElse(drawn));
-    all.add(UNCOMMON_REQUESTS);
+    all.addAll(List.of(COST_BUDGET, UNCOMMON_REQUESTS));
     Profile profile = swarm.overrides().profile();
     if ((profile == Profile.QUORUM || profile == Profile.QUORUM_MOVES) && prng.chance(3, 4)) {
       all.add(HINTS);

@@ -37,11 +37,13 @@ final class Focus {
   private List<FaultTrigger> steps = List.of();
   private BiFunction<Limits, Prng, Limits> limits = (drawn, _) -> drawn;
   private List<Knob> knobs = List.of();
+  private List<String> marks = List.of();
   private int minGroups = 1;
   private int maxGroups = 2;
   private int oneNodePercent;
   private int fiveNodesPercent = 5;
   private int plainRate = 300;
+  private int minFaultMillis = 3_000;
   private int floodsOfEight = 1;
   private int singleEntriesOfEight = 1;
 
@@ -105,6 +107,16 @@ final class Focus {
     return this;
   }
 
+  /** The labels of the marks that most plans hit. Campaigns require them. */
+  Focus aimsAt(String... labels) {
+    marks = List.of(labels);
+    return this;
+  }
+
+  List<String> marks() {
+    return marks;
+  }
+
   Focus limits(BiFunction<Limits, Prng, Limits> change) {
     limits = change;
     return this;
@@ -139,6 +151,12 @@ final class Focus {
   /** The maximum operations per second of the plain clients. */
   Focus plainRate(int rate) {
     plainRate = rate;
+    return this;
+  }
+
+  /** Membership changes run one after another, and faults delay each of them. */
+  Focus longFaultPhase() {
+    minFaultMillis = 9_000;
     return this;
   }
 
@@ -188,7 +206,7 @@ final class Focus {
     values.put(PlanParameter.GROUPS, minGroups + (int) prng.below(maxGroups - minGroups + 1));
     // Faults are spaced in election timeouts, so a short timeout fits more of them.
     values.put(PlanParameter.ELECTION_MS, 50 + (int) prng.below(40));
-    values.put(PlanParameter.FAULT_MS, 3_000 + (int) prng.below(2_000));
+    values.put(PlanParameter.FAULT_MS, minFaultMillis + (int) prng.below(2_000));
     values.put(PlanParameter.RATE, plainRate);
     Optional<List<FaultKind>> kinds = Optional.of(subset(faults, prng));
     Optional<List<ExtraWorkload>> workloads = Optional.of(subset(clients, prng));

@@ -74,7 +74,7 @@ public final class KnobPlanner {
     return switch (knob) {
       case DIGEST_PAGE_KEYS -> 16;
       case DIGEST_PAGE_BYTES -> 16 << 10;
-      case READ_PLAN_BYTES, TXN_COORDINATOR_BYTES -> 4 << 10; // a few requests at a time
+      case READ_PLAN_BYTES, TXN_COORDINATOR_BYTES -> 2 << 10; // about two requests
       case WATCH_TURN_BYTES -> 128;
       case PENDING_REQUESTS -> 32;
       case BACKUP_BACKLOG_BYTES -> 2 << 10;

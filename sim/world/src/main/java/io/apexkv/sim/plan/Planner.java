@@ -167,6 +167,9 @@ public final class Planner {
     if (cluster.isUnsafe()) {
       faults.addAll(stallsBeforeCrashes(faults));
     }
+    if (profile == Profile.LOG && enabled.contains(FaultKind.SLOW_DISK)) {
+      faults.add(hang(section(schedule, 1203), cluster, safetyNanos));
+    }
     faults.addAll(story);
     faults.sort(Comparator.comparingLong(Fault::atNanos));
     Plan plan =
@@ -192,6 +195,15 @@ public final class Planner {
    */
   private static long enoughServiceNanos(Prng prng, Cluster cluster) {
     return prng.chance(1, 8) ? 0 : 4 * cluster.timing().electionTimeoutNanos();
+  }
+
+  /**
+   * A node takes its disk for hanging after a second, which the faults of waves hardly ever last.
+   */
+  private static Fault hang(Prng prng, Cluster cluster, long safetyNanos) {
+    long at = 300 * MILLI + prng.below(safetyNanos - 2 * SECOND);
+    int node = 1 << prng.below(cluster.founders());
+    return new Fault(FaultKind.SLOW_DISK, at, at + 1300 * MILLI, node, 0, 0, 0);
   }
 
   private static boolean losesWrites(FaultKind kind) {

@@ -109,6 +109,7 @@ public enum Profile {
           .groups(1, 1)
           .alwaysFault(TRANSFER)
           .faults(LATE_ENGINE, DOWNTIME, RESTORE, CLOCK_STEP)
+          .aimsAt("feed at the floor", "stream full")
           .steps(HISTORY_REQUEST, COMMITTING, ELECTED, SNAPSHOTTING, FLUSHING, MID_JOB)),
   TABLES(
       new Focus()
@@ -118,6 +119,7 @@ public enum Profile {
           .someClients(HIDDEN_KEYS, REDIS_CLAUSES)
           .groups(1, 1)
           .faults(LATE_ENGINE, CRASH_WRITING, POWER_LOSS, DISK_ERROR, TRANSFER)
+          .aimsAt("spilled", "merged", "scan continued")
           .steps(FLUSHING, COMPACTED, SNAPSHOTTING, FETCHING)),
   QUORUM(
       new Focus()
@@ -127,6 +129,7 @@ public enum Profile {
           .fiveNodesPercent(70)
           .alwaysFault(DROP)
           .faults(DELAY, REORDER, DUPLICATE, CLOCK_STEP, ONE_WAY_PARTITION, POWER_LOSS)
+          .aimsAt("read repair", "hints delivered")
           .steps(COORDINATING, ANTI_ENTROPY, PURGING, CATCHING_UP)),
   ELECTIONS(
       new Focus()
@@ -137,6 +140,7 @@ public enum Profile {
           .alwaysFault(DEPOSE, CRASH_ELECTING)
           .faults(ONE_WAY_PARTITION, SWIZZLE, RING, TRANSFER)
           .faults(DROP, DUPLICATE, REORDER, DELAY, OLD_DISK, STRANGER)
+          .aimsAt("leader gone before first commit")
           .steps(CAMPAIGNING, VOTING, ELECTED, REPLICATING, TRUNCATING)),
   CROSS_PARTITION(
       new Focus()
@@ -144,6 +148,7 @@ public enum Profile {
           .sometimes(FULL_MEMORY)
           .groups(2, 3)
           .faults(DROP, DELAY, DUPLICATE, ONE_WAY_PARTITION, TRANSFER, DEPOSE, RESTORE)
+          .aimsAt("transaction inherited")
           .steps(TXN_PREPARE, TXN_COMMIT, TXN_CLEANUP, READ_COLLECT, READ_VALIDATE, REPLICATING)),
   REPAIR(
       new Focus()
@@ -152,6 +157,7 @@ public enum Profile {
           .inHalf(KEYSPACES)
           .anyData()
           .faults(DELAY, DROP, CRASH_RECOVERING, POWER_LOSS)
+          .aimsAt("damage found", "damage repaired")
           .steps(REPAIRING, PATCHING, SCRUBBING, FETCHING)),
   USERS(
       new Focus()
@@ -160,6 +166,7 @@ public enum Profile {
           .limits(Profile::withFewSessionsInHalf)
           .alwaysFault(CRASH, POWER_LOSS)
           .faults(ONE_WAY_PARTITION, SLOW_LINK, DELAY)
+          .aimsAt("request beyond rights")
           .steps(USER_REQUEST, FORWARDING, RECOVERED)),
   TRANSACTIONS(
       new Focus()
@@ -169,6 +176,7 @@ public enum Profile {
           .limits(Profile::withManySnapshots)
           .alwaysFault(DOWNTIME, POWER_LOSS, PARTITION)
           .faults(CLOCK_STEP, CLOCK_DRIFT, LATE_ENGINE, DEPOSE, TRANSFER)
+          .aimsAt("long transaction", "write fenced", "lease ended")
           .steps(REPLICATING, COMMITTING, ELECTED, SNAPSHOTTING, MID_JOB)),
   SNAPSHOTS(
       new Focus()
@@ -177,6 +185,7 @@ public enum Profile {
           .limits(Profile::withManySnapshots)
           .knobs(Knob.EXPIRY_BATCH_KEYS, Knob.MVCC_GC_CHANGES, Knob.LOG_RETENTION_CHUNKS)
           .faults(CRASH_WRITING, POWER_LOSS, DISK_ERROR, DROP, DUPLICATE, REORDER, DEPOSE)
+          .aimsAt("snapshot loaded", "snapshot fetched")
           .steps(SNAPSHOTTING, OFFERED, FETCHING, INSTALLED)),
   READS(
       new Focus()
@@ -187,13 +196,16 @@ public enum Profile {
           .someClients(REPLICA_READS)
           .plainRate(1_200)
           .faults(SLOW_LINK, DEPOSE, CLOCK_DRIFT, TRANSFER, ONE_WAY_PARTITION, DELAY, STOP)
+          .aimsAt("scan continued")
           .steps(FORWARDING, HANDING_OVER, ELECTED, COMMITTING)),
   MEMBERSHIP(
       new Focus()
           .always(SwarmOption.MEMBERSHIP)
           .sometimes(LOST_MAJORITY)
+          .longFaultPhase()
           .alwaysFault(PARTITION)
           .faults(DEPOSE, ONE_WAY_PARTITION, DROP, DELAY, POWER_LOSS, STOP)
+          .aimsAt("configuration", "replica created")
           .steps(RECONFIGURING, DROPPING, SUSPECTING, HANDING_OVER, FETCHING)),
   LOG(
       new Focus()
@@ -203,6 +215,7 @@ public enum Profile {
           .groups(2, 3)
           .alwaysFault(SLOW_DISK, PARTITION)
           .faults(CRASH_WRITING, CRASH_RECOVERING, POWER_LOSS, DISK_ERROR, DEPOSE, DISK_FULL)
+          .aimsAt("leader died before quorum", "disk hangs")
           .steps(SYNCING, TRUNCATING, RECOVERED, REPLICATING)),
   WATCHES(
       new Focus()
@@ -210,6 +223,7 @@ public enum Profile {
           .clients(ExtraWorkload.WATCHES)
           .someClients(LOCKS, HIDDEN_KEYS)
           .faults(CLIENT_PARTITION, DEPOSE, DELAY, STOP)
+          .aimsAt("watch refused")
           .steps(WATCH_REQUEST, COMMITTING, INSTALLED)),
   SESSIONS(
       new Focus()
@@ -219,6 +233,7 @@ public enum Profile {
           .floods()
           .limits((limits, prng) -> limits.but().sessionMillis(300 + prng.below(500)).build())
           .faults(HOARD_SESSIONS, CLIENT_PARTITION, DEPOSE, DELAY, CLOCK_STEP)
+          .aimsAt("session expired")
           .steps(SESSION_CHANGE, COMMITTING, SNAPSHOTTING)),
   MEMORY(
       new Focus()
@@ -228,6 +243,7 @@ public enum Profile {
           .anyData()
           .plainRate(1_200)
           .faults(LATE_ENGINE, HOARD_SESSIONS, POWER_LOSS)
+          .aimsAt("memory full")
           .steps(FULL, RECOVERED, FETCHING, FLUSHING)),
   BACKUPS(
       new Focus()
@@ -235,6 +251,7 @@ public enum Profile {
           .oneNodePercent(20)
           .alwaysFault(RESTORE)
           .faults(TRANSFER, LATE_ENGINE, DOWNTIME)
+          .aimsAt("snapshot written")
           .steps(BACKUP_REQUEST, SNAPSHOTTING, COMPACTED)),
   DISK_SPACE(
       new Focus()
@@ -244,6 +261,7 @@ public enum Profile {
           .sometimes(SMALL_LOG, KEYSPACES)
           .anyData()
           .faults(DISK_FULL, CRASH_WRITING, POWER_LOSS)
+          .aimsAt("snapshot written")
           .steps(FULL, SNAPSHOTTING, FLUSHING, FETCHING)),
   FULL_LOG(
       new Focus()
@@ -253,13 +271,16 @@ public enum Profile {
           .groups(2, 3)
           .alwaysFault(DISK_FULL, CRASH)
           .faults(POWER_LOSS, DEPOSE)
+          .aimsAt("copies loaded")
           .steps(FULL, SNAPSHOTTING, SYNCING)),
   QUORUM_MOVES(
       new Focus()
           .always(KEYSPACES, SwarmOption.MEMBERSHIP)
+          .longFaultPhase()
           .groups(1, 1)
           .alwaysFault(PARTITION)
           .faults(DROP, DELAY, REORDER, ONE_WAY_PARTITION, CLOCK_STEP)
+          .aimsAt("map changed", "hints delivered")
           .steps(RECONFIGURING, ANTI_ENTROPY, COORDINATING, PURGING)),
   UPGRADES(
       new Focus()
@@ -267,6 +288,7 @@ public enum Profile {
           .sometimes(KEYSPACES, SwarmOption.MEMBERSHIP)
           .anyData()
           .faults(POWER_LOSS, CRASH_WRITING, STOP, DEPOSE)
+          .aimsAt("level rose")
           .steps(RECONFIGURING, RECOVERED, SNAPSHOTTING));
 
   /**
@@ -306,6 +328,11 @@ public enum Profile {
   /** A user's quota is a share of the session limit. */
   private static Limits withFewSessionsInHalf(Limits limits, Prng prng) {
     return prng.chance(1, 2) ? limits.but().sessions(4 + (int) prng.below(4)).build() : limits;
+  }
+
+  /** The labels of the marks that show whether its plans reach their subsystem. */
+  public List<String> marks() {
+    return focus.marks();
   }
 
   Focus focus() {

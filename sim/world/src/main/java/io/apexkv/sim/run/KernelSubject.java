@@ -189,6 +189,11 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
+  public long residentItems() {
+    return engines.residentItems();
+  }
+
+  @Override
   public long visitedKeys() {
     return observed.visitedKeys();
   }

@@ -39,6 +39,7 @@ public final class Run {
   private final RunContext scene;
   private final List<Feature> features;
   private Runnable afterFaults = () -> {};
+  private @Nullable SortedMap<String, Long> marksDuringFaults;
 
   /**
    * @param factory makes the kernels
@@ -102,12 +103,14 @@ public final class Run {
     features.forEach(Feature::prepare);
     scene.clients().forEach(SimClient::start);
     world.runUntil(plan.safetyNanos());
+    marksDuringFaults = world.marks();
     afterFaults.run();
 
     unlessStopped(Feature::recover);
     if (scene.isStopped()) {
       return;
     }
+    scene.clients().forEach(SimClient::endBudget);
     new LivenessPhase(scene).run();
     scene.clients().forEach(SimClient::stop);
     scene.drain(REST_NANOS);
@@ -161,6 +164,7 @@ public final class Run {
         scene.isUndecided(),
         injected,
         world.marks(),
+        marksDuringFaults == null ? world.marks() : marksDuringFaults,
         scene.overlaps().overlaps(),
         scene.overlaps().idle());
   }

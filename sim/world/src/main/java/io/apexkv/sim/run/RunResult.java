@@ -1,6 +1,7 @@
 package io.apexkv.sim.run;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.World;
 import java.util.SortedMap;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
  * @param undecided whether linearizability could not be decided within its budget
  * @param injected by kind of fault: how often it struck
  * @param marks by name: how often something rare happened
+ * @param marksDuringFaults the same for the fault phase alone
  * @param met for each pair of feature and kind of fault that the plan holds, such as {@code
  *     locks/crash}: how many faults met an operation of the feature
  * @param idle by kind of fault: how many struck while nothing was under way
@@ -44,6 +46,7 @@ public record RunResult(
     boolean undecided,
     SortedMap<String, Long> injected,
     SortedMap<String, Long> marks,
+    SortedMap<String, Long> marksDuringFaults,
     SortedMap<String, Long> met,
     SortedMap<String, Long> idle) {
 
@@ -79,6 +82,7 @@ public record RunResult(
         livenessOk,
         undecided,
         injected,
+        marks,
         marks,
         new TreeMap<>(),
         new TreeMap<>());
@@ -146,8 +150,14 @@ public record RunResult(
         undecided,
         injected,
         marks,
+        marksDuringFaults,
         met,
         idle);
+  }
+
+  /** The hits of a mark that count for a campaign. */
+  public long hits(Mark mark) {
+    return (mark.isLate() ? marks : marksDuringFaults).getOrDefault(mark.label(), 0L);
   }
 
   /** Whether nothing went wrong. */

@@ -80,6 +80,11 @@ public interface Subject {
     return false;
   }
 
+  /** The items in the memtables of its partitions. */
+  default long residentItems() {
+    return 0;
+  }
+
   /** How many keys its partitions have looked up, written, or passed in scans of SSTables. */
   default long visitedKeys() {
     return 0;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Knob;
+import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioWriter;
@@ -33,6 +34,21 @@ class ProfileTest {
       assertEquals(config, Variants.parseRecipe(Variants.recipe(config)));
       Plan plan = Features.plan(config);
       assertEquals(plan, ScenarioReader.read("a", ScenarioWriter.write("A plan.", plan)).plan());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(value = Profile.class, mode = EnumSource.Mode.EXCLUDE, names = "MIXED")
+  void mostPlansOfAProfileEnableItsMarks(Profile profile) {
+    List<Plan> plans =
+        LongStream.range(0, 100).mapToObj(seed -> Features.plan(profile.config(seed))).toList();
+    List<Mark> marks =
+        Features.MARKS.stream().filter(mark -> profile.marks().contains(mark.label())).toList();
+
+    assertEquals(Math.max(1, profile.marks().size()), marks.size());
+    for (Mark mark : marks) {
+      long enabled = plans.stream().filter(mark::isEnabledBy).count();
+      assertTrue(enabled >= 60, () -> mark.label() + " in " + enabled);
     }
   }
 

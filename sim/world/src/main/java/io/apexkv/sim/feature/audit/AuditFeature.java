@@ -13,6 +13,7 @@ import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.WorldObserver;
+import java.util.Arrays;
 
 /**
  * The check {@code audit}: a kernel's derived state equals what its source gives. So a wrong
@@ -23,8 +24,11 @@ public final class AuditFeature implements Feature, WorldObserver {
 
   private static final String NAME = "audit";
 
-  /** An audit visits all items in memory, and wrong state usually lasts much longer than this. */
-  private static final int FLUSHES_PER_AUDIT = 128;
+  /** Wrong state usually lasts much longer than this. */
+  private static final int MIN_FLUSHES_PER_AUDIT = 128;
+
+  /** An audit visits all items in memory, so its interval grows with them. */
+  private static final int ITEMS_PER_FLUSH = 2;
 
   public static final FeatureKind KIND = new FeatureKind(Needs.NOTHING, AuditFeature::new, NAME);
 
@@ -33,12 +37,17 @@ public final class AuditFeature implements Feature, WorldObserver {
   /** By node. */
   private final long[] flushes;
 
+  /** By node: the flush that is audited next. */
+  private final long[] due;
+
   /** By node and group: the first entry of the last truncation, whose old copy is still on disk. */
   private final long[][] replaced;
 
   private AuditFeature(RunContext context) {
     this.context = context;
     flushes = new long[context.world().size() + 1];
+    due = new long[flushes.length];
+    Arrays.fill(due, MIN_FLUSHES_PER_AUDIT);
     replaced = new long[flushes.length][context.plan().cluster().groups() + 1];
     if (context.isOn(NAME)) {
       context.world().observe(this);
@@ -51,19 +60,21 @@ public final class AuditFeature implements Feature, WorldObserver {
       replaced[node.id()][(int) group] = first;
     }
     if (event == Trace.TRUNCATED || event == Trace.SNAPSHOT_LOADED || event == Trace.LEADER) {
-      flushes[node.id()] |= FLUSHES_PER_AUDIT - 1; // rare code has run, so audit this flush
+      due[node.id()] = 0; // rare code has run, so audit this flush
     }
   }
 
   @Override
   public void flushed(SimNode node) {
     Subject subject = node.subject();
-    if (++flushes[node.id()] % FLUSHES_PER_AUDIT != 0
+    if (++flushes[node.id()] < due[node.id()]
         || subject == null
         || subject.bootId() == 0
         || !(subject.inputs() instanceof Kernel kernel)) {
       return;
     }
+    long interval = Math.max(MIN_FLUSHES_PER_AUDIT, subject.residentItems() / ITEMS_PER_FLUSH);
+    due[node.id()] = flushes[node.id()] + interval;
     try {
       kernel.audit();
     } catch (InvariantViolation broken) {

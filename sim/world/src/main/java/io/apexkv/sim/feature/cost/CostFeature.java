@@ -41,7 +41,8 @@ public final class CostFeature implements Feature {
       new FeatureKind(Needs.clients(ExtraWorkload.COST), CostFeature::new, NAME)
           .drawing(SwarmOption.COST, CostFeature::draw);
 
-  private static final Mark PROBED = KIND.mark("cost probed", "requests kept within their budgets");
+  private static final Mark PROBED =
+      KIND.lateMark("cost probed", "requests kept within their budgets");
 
   private final RunContext context;
 

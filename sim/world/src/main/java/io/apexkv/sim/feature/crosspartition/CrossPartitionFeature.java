@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.crosspartition;
 
 import io.apexkv.checker.transactions.Submission;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
@@ -11,6 +12,7 @@ import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.SwarmOption;
@@ -47,11 +49,13 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
           .drawing(SwarmOption.CROSS_PARTITION, CrossPartitionFeature::addTo);
 
   private static final Mark THEN =
-      KIND.mark("cross-partition then", "the comparisons of a cross-partition transaction held");
+      KIND.lateMark(
+          "cross-partition then", "the comparisons of a cross-partition transaction held");
   private static final Mark ELSE =
-      KIND.mark("cross-partition else", "a cross-partition transaction ran its else branch");
+      KIND.lateMark("cross-partition else", "a cross-partition transaction ran its else branch");
   private static final Mark ABORTED =
-      KIND.mark("cross-partition abort", "a guard or an operation failed in one of the partitions");
+      KIND.lateMark(
+          "cross-partition abort", "a guard or an operation failed in one of the partitions");
   private static final Mark INHERITED =
       KIND.mark(
           "transaction inherited",
@@ -117,10 +121,13 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
 
   @Override
   public void settle() {
-    if (isEnabled(world)) {
+    Cluster cluster = context.plan().cluster();
+    boolean mayReject =
+        cluster.lowers(Knob.TXN_COORDINATOR_BYTES) || cluster.lowers(Knob.READ_PLAN_BYTES);
+    if (isEnabled(world) && !world.exempts(Exemption.OVERLOADED_COORDINATOR, mayReject)) {
       new HotKeys(context, bank).run();
     }
-    if (isEnabled(world) && !context.plan().cluster().hasFewChunks()) {
+    if (isEnabled(world) && !cluster.hasFewChunks()) {
       ReadProgress.check(context, bank);
     }
     context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);

@@ -65,13 +65,18 @@ public final class DiskCorruptionFeature implements Feature, WorldObserver {
   static final Mark CRASH_IN_REPAIR =
       KIND.mark("crash in repair", "a process died while it was repairing");
   static final Mark LEAVES_REFILLED =
-      KIND.mark(
+      KIND.lateMark(
           "leaves refilled",
           "a server repaired the quorum copies of a corrupt table block",
-          Needs.TABLES.and(Needs.PEERS).and(plan -> !plan.keyspaces().isEmpty()));
+          Needs.TABLES.and(Needs.PEERS).and(plan -> !plan.keyspaces().isEmpty()),
+          Mark.USUAL_SEEDS);
 
   static final Mark STOPPED_BY_DAMAGE =
-      KIND.mark("stopped by damage", "the rules allowed no repair, and a node said so", MAY_STOP);
+      KIND.lateMark(
+          "stopped by damage",
+          "the rules allowed no repair, and a node said so",
+          MAY_STOP,
+          Mark.USUAL_SEEDS);
 
   private final RunContext context;
   private final World world;

@@ -53,7 +53,7 @@ public final class MemoryCorruptionFeature implements Feature, WorldObserver {
           .drawing(MemoryCorruptionFeature::draw);
 
   static final Mark OUTVOTED =
-      KIND.mark("replica outvoted", "a majority had another digest than an altered replica");
+      KIND.lateMark("replica outvoted", "a majority had another digest than an altered replica");
 
   private final RunContext context;
   private final World world;

@@ -99,7 +99,7 @@ public final class QuorumKeyspaceFeature implements Feature, WorldObserver {
           "a read wrote its result back to a copy that lacked it",
           COPIES_MAY_DIVERGE);
   static final Mark STAMP_SEALED =
-      KIND.mark(
+      KIND.lateMark(
           "stamp sealed",
           "a write came so late that its time was sealed, and was refused",
           COPIES_MAY_DIVERGE,

@@ -158,7 +158,8 @@ final class RawClient extends SimClient implements ClientPort {
 
   private void think(int slot, long moreNanos) {
     idle[slot] = false;
-    world.after(requests.thinkNanos(world.nowNanos()) + moreNanos, () -> issue(slot));
+    long pauseNanos = moreNanos + budgetPauseNanos();
+    world.after(requests.thinkNanos(world.nowNanos()) + pauseNanos, () -> issue(slot));
   }
 
   private void issue(int slot) {

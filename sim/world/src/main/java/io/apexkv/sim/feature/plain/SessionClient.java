@@ -47,7 +47,8 @@ final class SessionClient extends SimClient {
 
   private void think(int slot) {
     later(
-        requests.thinkNanos(world.nowNanos()), () -> invoke(slot, requests.next(world.nowNanos())));
+        requests.thinkNanos(world.nowNanos()) + budgetPauseNanos(),
+        () -> invoke(slot, requests.next(world.nowNanos())));
   }
 
   private void invoke(int slot, SimRequest request) {

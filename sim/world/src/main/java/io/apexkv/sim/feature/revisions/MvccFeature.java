@@ -37,14 +37,15 @@ public final class MvccFeature implements Feature, WorldObserver {
   static final Mark DROPPED =
       KIND.mark("history dropped", "a keyspace with history was dropped while clients used it");
   static final Mark UNKNOWN_APPLIED =
-      KIND.mark(
+      KIND.lateMark(
           "revision without answer",
           "a transaction with an unknown outcome made a revision",
-          Needs.CHANGES);
+          Needs.CHANGES,
+          Mark.USUAL_SEEDS);
   static final Mark READ_AT_COMPACT_REVISION =
-      KIND.mark("read at the floor", "a client read the oldest revision that is kept");
+      KIND.lateMark("read at the floor", "a client read the oldest revision that is kept");
   static final Mark READ_FAR_BACK =
-      KIND.mark(
+      KIND.lateMark(
           "read far back",
           "a client read a state from over 100 revisions before",
           Needs.NOTHING,
@@ -64,19 +65,20 @@ public final class MvccFeature implements Feature, WorldObserver {
   static final Mark STREAM_FULL =
       KIND.mark("stream full", "a hub had something for a stream that took no more");
   static final Mark LEASE_EXPIRED =
-      KIND.mark("revision by expiry", "a lease ran out, and its keys went in one revision");
+      KIND.lateMark("revision by expiry", "a lease ran out, and its keys went in one revision");
   static final Mark JUMPED =
       KIND.mark(
           "revisions jumped",
           "a client met the revisions after a refounding",
           Needs.any(FaultKind.REFOUND));
   static final Mark RESTORED =
-      KIND.mark(
+      KIND.lateMark(
           "history restored",
           "a keyspace with history served after a restore",
-          Needs.any(FaultKind.RESTORE));
+          Needs.any(FaultKind.RESTORE),
+          Mark.USUAL_SEEDS);
   static final Mark FILLED =
-      KIND.mark(
+      KIND.lateMark(
           "history filled the store",
           "versions were written until a small memory or disk refused one",
           Needs.FEW_CHUNKS.or(Needs.any(FaultKind.DISK_FULL)),

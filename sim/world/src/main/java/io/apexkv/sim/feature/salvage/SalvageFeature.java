@@ -29,7 +29,7 @@ public final class SalvageFeature implements Feature {
           .drawing(SwarmOption.SALVAGE, SalvageFeature::draw);
 
   private static final Mark GIVEN_UP =
-      KIND.mark("keys given up", "a salvage deleted keys that had no intact copy");
+      KIND.lateMark("keys given up", "a salvage deleted keys that had no intact copy");
 
   private final RunContext context;
 

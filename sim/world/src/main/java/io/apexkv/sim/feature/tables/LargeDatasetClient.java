@@ -74,7 +74,7 @@ final class LargeDatasetClient extends SimClient {
   }
 
   private void next() {
-    world.after(1 + prng.below(2 * pauseNanos), this::act);
+    world.after(1 + prng.below(2 * pauseNanos) + budgetPauseNanos(), this::act);
   }
 
   private void act() {

@@ -44,7 +44,7 @@ public final class UpgradeFeature implements Feature, WorldObserver {
   private static final Mark ROSE =
       KIND.mark("level rose", "all servers allowed the next level, and the map got it");
   private static final Mark HELD =
-      KIND.mark("level held", "a cluster served while a server held its level to the end");
+      KIND.lateMark("level held", "a cluster served while a server held its level to the end");
   private static final Mark ROLLED_BACK =
       KIND.mark("rolled back", "the older program started on the disk of a newer one");
 
