@@ -271,7 +271,7 @@ public enum Profile {
           .groups(2, 3)
           .alwaysFault(DISK_FULL, CRASH)
           .faults(POWER_LOSS, DEPOSE)
-          .aimsAt("copies loaded")
+          .aimsAt("read repair")
           .steps(FULL, SNAPSHOTTING, SYNCING)),
   QUORUM_MOVES(
       new Focus()
