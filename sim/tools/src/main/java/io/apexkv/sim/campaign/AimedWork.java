@@ -14,6 +14,7 @@ import io.apexkv.sim.search.Feedback;
 import io.apexkv.sim.world.SubjectFactory;
 import java.io.Serializable;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /** Runs the plans of an {@link AimedSearch}, and reports their hits to it. It is thread-safe. */
@@ -27,15 +28,18 @@ public final class AimedWork implements LongFunction<Totals> {
     @Override
     public Outcome get() {
       long[] hits = new long[probes];
+      return CompletableFuture.supplyAsync(() -> run(hits), LineHits.counting(hits)).join();
+    }
+
+    private Outcome run(long[] hits) {
       long[] duringFaults = new long[probes];
-      Run run =
-          LineHits.count(
-              hits, () -> new Run(Features.plan(Variants.parseRecipe(recipe)), kernels, off));
+      Run run = new Run(Features.plan(Variants.parseRecipe(recipe)), kernels, off);
       run.afterFaults(() -> System.arraycopy(hits, 0, duringFaults, 0, probes));
-      RunResult result = LineHits.count(hits, run::run);
+      RunResult result = run.run();
+      long[] all = hits.clone(); // without a second run
       boolean twice = Determinism.isChosen(seed) && !off.contains(Determinism.CHECK);
       Totals one = CoveredWork.judge(seed, result, twice, kernels, off);
-      return new Outcome(one, duringFaults, hits, Feedback.cost(run.world()));
+      return new Outcome(one, duringFaults, all, Feedback.cost(run.world()));
     }
   }
 

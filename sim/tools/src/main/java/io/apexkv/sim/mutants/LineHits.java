@@ -1,22 +1,29 @@
 package io.apexkv.sim.mutants;
 
-import java.util.function.Supplier;
+import java.util.concurrent.Executor;
 
-/** The counters of {@link LineProbes}. Each run has its own, so threads share one kernel. */
-public final class LineHits {
-  private static final ScopedValue<long[]> HITS = ScopedValue.newInstance();
+/**
+ * A thread that counts its hits of {@link LineProbes}, so that concurrent runs share one kernel.
+ * The current thread is far cheaper to find than a thread-local or scoped value.
+ */
+public final class LineHits extends Thread {
+  private final long[] hits;
 
-  private LineHits() {}
+  private LineHits(long[] hits, Runnable work) {
+    super(work, "counted");
+    this.hits = hits;
+    setDaemon(true);
+  }
 
-  /** Runs work on the calling thread, and counts its hits by probe. */
-  public static <T> T count(long[] hits, Supplier<T> work) {
-    return ScopedValue.where(HITS, hits).call(work::get);
+  /** Runs each task on a new thread, which adds to these counters by probe. */
+  public static Executor counting(long[] hits) {
+    return work -> new LineHits(hits, work).start();
   }
 
   /** Called by instrumented code. */
   public static void hit(int probe) {
-    if (HITS.isBound()) {
-      HITS.get()[probe]++;
+    if (Thread.currentThread() instanceof LineHits thread) {
+      thread.hits[probe]++;
     }
   }
 }

@@ -38,11 +38,16 @@ public final class LineProbes {
   /** A counter at a source line. Its number is its position in {@link #probes}. */
   public record Probe(ChangedSource source, int line, Scope scope) {}
 
+  /** Beyond so many files, probes around the changed lines would slow down most of the kernel. */
+  private static final int MAX_FILES_WITH_CONTEXT = 20;
+
+  private final boolean hasContext;
   private final List<Probe> probes = new ArrayList<>();
   private final Map<String, byte[]> instrumented = new HashMap<>();
 
   /** Instruments the classes of the class path that were compiled from these sources. */
   public LineProbes(List<ChangedSource> sources) {
+    hasContext = sources.size() <= MAX_FILES_WITH_CONTEXT;
     sources.forEach(this::instrument);
   }
 
@@ -82,6 +87,9 @@ public final class LineProbes {
     List<LineNumberNode> lines = lines(method);
     boolean isChanged = lines.stream().anyMatch(start -> changed.contains(start.line));
     for (LineNumberNode start : isChanged ? lines : lines.stream().limit(1).toList()) {
+      if (!hasContext && !changed.contains(start.line)) {
+        continue;
+      }
       AbstractInsnNode first = start;
       while (first.getOpcode() < 0) {
         first = first.getNext();
