@@ -6,7 +6,6 @@ import io.apexkv.admin.health.ClusterView;
 import io.apexkv.admin.health.Health;
 import io.apexkv.admin.health.StatusReport;
 import io.apexkv.client.core.Address;
-import io.apexkv.console.text.Facts;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.ring.Ring;
 import io.apexkv.server.meter.AnswerKind;
@@ -116,7 +115,7 @@ final class DashboardState {
     keyspaces.json(report).ifPresent(told -> json.set("quorum", told));
     ObjectNode repairs = json.putObject("repairs");
     for (int id : report.repairs().reports().keySet()) {
-      repairs.putRawValue("" + id, new RawValue(report.repairs().addTo(new Facts(), id).json()));
+      repairs.putRawValue("" + id, new RawValue(report.repairs().json(id)));
     }
     return json;
   }

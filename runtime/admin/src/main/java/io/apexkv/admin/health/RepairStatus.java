@@ -417,6 +417,11 @@ public record RepairStatus(SortedMap<Integer, RepairReport> reports) {
     return Amounts.span(Duration.ofMillis(millis)) + " ago";
   }
 
+  /** A node's report as a JSON object. */
+  public String json(int node) {
+    return addTo(new Facts(), node).json();
+  }
+
   /** Adds a node's report, if any, to the JSON output. */
   public Facts addTo(Facts facts, int node) {
     RepairReport report = reports.get(node);
