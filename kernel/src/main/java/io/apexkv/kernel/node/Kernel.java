@@ -584,6 +584,7 @@ public final class Kernel implements Inputs {
     groups.audit(clock.nowNanos());
     raft.transfers.audit();
     storage.audit();
+    peers.links.audit();
     cluster.audit();
     frontend.audit();
     replicas.audit();

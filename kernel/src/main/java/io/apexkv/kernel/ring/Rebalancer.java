@@ -70,6 +70,10 @@ public final class Rebalancer {
 
   private static void checkRules(Survey survey, Assignment old, List<Row> target) {
     Check.that(survey.hasMajority(target), "most voters of a new target answer", old.group());
+    int copies = Math.min(old.target().size(), survey.map.policy().copies());
+    Check.that(
+        target.size() >= copies || !old.isSettled() || old.group() == ClusterMap.GROUP,
+        "a replica stays until it has a successor");
     for (Row row : target) {
       if (Configuration.ofReplica(old.target(), row.replica()) == null
           && Configuration.ofReplica(old.reported().rows(), row.replica()) == null) {

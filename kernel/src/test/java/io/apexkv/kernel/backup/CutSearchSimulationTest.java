@@ -110,6 +110,8 @@ final class CutSearchSimulationTest {
     private final boolean[] isUnreachable = new boolean[NODES];
     private final IdentityHashMap<LeaderPosition, Report> reports = new IdentityHashMap<>();
     private final boolean isCalm;
+    private final boolean hasTicks;
+    private final boolean hasReads;
     private final int writeOdds;
     private final int faultOdds;
     private long nowNanos;
@@ -120,6 +122,8 @@ final class CutSearchSimulationTest {
     Cluster(Random random) {
       this.random = random;
       isCalm = random.nextInt(8) == 0;
+      hasTicks = random.nextBoolean();
+      hasReads = random.nextBoolean();
       writeOdds = 1 << random.nextInt(7);
       faultOdds = 8 << random.nextInt(4);
       for (int node = 0; node < NODES; node++) {
@@ -286,8 +290,12 @@ final class CutSearchSimulationTest {
         leader.lastWriteIndex = leader.log.size();
       }
       switch (random.nextInt(8)) {
-        case 0 -> leader.log.add(new Entry(false));
-        case 1 -> leader.wantsRound = true;
+        case 0 -> {
+          if (hasTicks) {
+            leader.log.add(new Entry(false));
+          }
+        }
+        case 1 -> leader.wantsRound |= hasReads;
         case 2, 3, 4 -> {
           if (isNewest) {
             reachQuorum(group, leader);
