@@ -14,6 +14,7 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.grpc.Status;
@@ -150,5 +151,26 @@ class SlowReadersTest {
 
     assertEquals(KEYS, havePrevious.stream().filter(has -> has).count());
     assertEquals(KEYS + 1, havePrevious.size());
+  }
+
+  @Test
+  void bothEventsOfAKeyThatALargeRevisionChangesTwiceHaveItsOldValue() {
+    WatchRequest.Builder request = Watchers.create("a", 0).toBuilder();
+    request.getCreateRequestBuilder().setPrevKv(true);
+    var watch = endpoint.call(WatchGrpc.getWatchMethod(), ROOT, request.build());
+    List<Integer> oldSizes = new ArrayList<>();
+    watch.onReply =
+        reply ->
+            reply.getEventsList().stream()
+                .filter(event -> event.getKv().getKey().equals(bytes("a99")))
+                .forEach(event -> oldSizes.add(event.getPrevKv().getValue().size()));
+    sim.run(1_000);
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    txn.addSuccessBuilder().setRequestPut(Watchers.put("a99", "new"));
+    txn.addSuccessBuilder().setRequestDeleteRange(DELETION.toBuilder().setRangeEnd(bytes("\0")));
+    sim.ask(KVGrpc.getTxnMethod(), txn.build());
+    sim.run(5_000);
+
+    assertEquals(List.of(40_000, 40_000), oldSizes);
   }
 }

@@ -61,6 +61,11 @@ public final class HubWatch {
     /** Takes a part of the first pass. */
     void measure(List<KeyChange> part);
 
+    /** Called after the first pass; true runs that pass again. */
+    default boolean measureAgain() {
+      return false;
+    }
+
     /** Takes a part of the second pass. */
     void send(List<KeyChange> part);
 
@@ -194,7 +199,7 @@ public final class HubWatch {
       return true;
     }
     if (isLast) {
-      isMeasured = true;
+      isMeasured = !receiver.measureAgain();
       largeFeed = feed.rewoundTo(next);
     }
     hub.unsynced.add(this);

@@ -147,8 +147,8 @@ final class WatchCall {
     /** It gets no more events, although the hub cancels it only in turn. */
     private boolean isForbidden;
 
-    /** Whether the stream holds history for a large revision of this watch. */
-    private boolean isStreaming;
+    /** The large revision of this watch for which the stream holds history. */
+    private @Nullable StreamedRevision streamed;
 
     /** Whether a part of a revision has been sent, so that the stream can't continue without it. */
     private boolean isInsideRevision;
@@ -209,9 +209,9 @@ final class WatchCall {
 
     @Override
     public HubWatch.LargeRevision changedInParts(long revision) {
-      isStreaming = true;
       call.requests.holdHistory(revision - 1); // with the previous versions
-      return new StreamedRevision(revision);
+      streamed = new StreamedRevision(revision);
+      return streamed;
     }
 
     @Override
@@ -223,8 +223,8 @@ final class WatchCall {
 
     @Override
     public void ended(HistoryFailure failure) {
-      if (isStreaming) {
-        call.requests.releaseHistory();
+      if (streamed != null) {
+        streamed.release();
       }
       if (isInsideRevision) {
         call.abort(); // the client resumes, and then gets the failure
@@ -250,6 +250,7 @@ final class WatchCall {
       private long unsentBytes;
 
       private @Nullable ReplyParts parts;
+      private final RepeatedKeys repeated = new RepeatedKeys(call.memory);
 
       StreamedRevision(long revision) {
         this.revision = revision;
@@ -257,7 +258,15 @@ final class WatchCall {
 
       @Override
       public void measure(List<KeyChange> changes) {
+        call.enter(() -> repeated.note(changes)); // a refusal must not reach the hub
         unsentBytes += call.output.sizeOfPart(partOf(changes));
+      }
+
+      @Override
+      public boolean measureAgain() {
+        boolean isAgain = repeated.beginCollecting();
+        unsentBytes = isAgain ? 0 : unsentBytes;
+        return isAgain;
       }
 
       @Override
@@ -292,16 +301,23 @@ final class WatchCall {
       /** A compaction or a lost permission has made the second pass shorter than the first. */
       @Override
       public void finish() {
-        isStreaming = false;
-        call.requests.releaseHistory();
+        release();
         if (isInsideRevision) {
           call.abort();
         }
       }
 
+      void release() {
+        streamed = null;
+        call.requests.releaseHistory();
+        repeated.release();
+      }
+
       /** An event must not depend on its page, because the two passes may have different pages. */
       private WatchResponse partOf(List<KeyChange> changes) {
-        return WatchResponse.newBuilder().addAllEvents(eventsOf(changes, List.of())).build();
+        return WatchResponse.newBuilder()
+            .addAllEvents(eventsOf(changes, repeated.firstChanges))
+            .build();
       }
     }
   }
