@@ -100,7 +100,7 @@ public record KernelWork(
               () ->
                   Shrinker.shrink(
                       new Trials(goal, bounds, System::nanoTime, (_, _, _) -> {}, plan)));
-      String story = "Shrunk from " + whose + ".\n" + shrunk.afterAttempt().message();
+      String story = ScenarioWriter.SHRUNK_FROM + whose + ".\n" + shrunk.afterAttempt().message();
       return ScenarioWriter.write(story, shrunk.after());
     } catch (RuntimeException | AssertionError | VirtualMachineError bug) {
       return ScenarioWriter.write(

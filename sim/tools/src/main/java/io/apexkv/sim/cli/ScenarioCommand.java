@@ -7,6 +7,7 @@ import io.apexkv.sim.page.RecordedRun;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.scenario.Scenario;
 import io.apexkv.sim.scenario.ScenarioResult;
+import io.apexkv.sim.scenario.ScenarioWriter;
 import io.apexkv.sim.scenario.Scenarios;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -134,7 +135,8 @@ public final class ScenarioCommand implements Callable<Integer> {
 
   /** The shrinker may end a run before a fault on purpose. */
   private static boolean skipsFaults(ChosenScenario one) {
-    return !one.scenario().plan().lateFaults().isEmpty() && !one.text().contains("Shrunk from ");
+    return !one.scenario().plan().lateFaults().isEmpty()
+        && !one.text().contains(ScenarioWriter.SHRUNK_FROM);
   }
 
   /** A page shows a plan, in which all is recorded; a script has a trace. */

@@ -78,7 +78,7 @@ final class Shrinking {
   private static String story(
       String whose, String check, Shrunk shrunk, String again, String replay) {
     Attempt attempt = shrunk.afterAttempt();
-    return "Shrunk from "
+    return ScenarioWriter.SHRUNK_FROM
         + whose
         + ", which fails the check "
         + check

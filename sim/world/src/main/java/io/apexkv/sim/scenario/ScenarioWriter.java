@@ -7,6 +7,9 @@ import io.apexkv.sim.plan.Strike;
 /** Writes plans as scenarios. If a scenario is read again, it gives the same plan. */
 public final class ScenarioWriter {
 
+  /** Begins the story of a shrunk plan. Campaign folders store it, so it can't change. */
+  public static final String SHRUNK_FROM = "Shrunk from ";
+
   private ScenarioWriter() {}
 
   /** The lines of a guest's plan. Its simulation decides what follows the safety phase. */
