@@ -315,6 +315,8 @@ final class RequestSubsystem {
   void audit() {
     entitlements.audit();
     watches.audit();
+    coordinator.audit();
+    readCoordinator.audit();
     cuts.audit();
     replicaReads.audit();
     clients.forwardAnswers.audit();

@@ -192,6 +192,7 @@ public final class ReadCoordinator {
 
   private void remove(CrossPartitionRead read) {
     Check.that(reads.remove(read.id) != null, "a read ends once");
+    Check.that(read.resultBytes == 0, "an ended read has released its results", read.resultBytes);
     admission.finish(read.request);
     planBytes -= planBytes(read);
     endLargeTurn(read);
@@ -219,5 +220,17 @@ public final class ReadCoordinator {
 
   public long reservedBytes() {
     return planBytes + resultBytes + longResults.bytes();
+  }
+
+  /** Checks the reserved memory and the timer against the reads. */
+  public void audit() {
+    long otherBytes = planBytes + resultBytes;
+    for (int i = reads.first(); i >= 0; i = reads.next(i)) {
+      reads.valueAt(i).audit(wakeNanos);
+      otherBytes -= planBytes(reads.valueAt(i)) + reads.valueAt(i).resultBytes;
+    }
+    Check.that(otherBytes == 0, "the memory of reads adds up", otherBytes);
+    Check.that(large == null || reads.containsKey(large.id), "the large turn ends with its read");
+    longResults.audit();
   }
 }

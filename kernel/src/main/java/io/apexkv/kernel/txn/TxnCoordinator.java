@@ -17,6 +17,8 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.TxnDecision;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The cross-partition transactions that this node coordinates: their clients, timeouts and memory.
@@ -237,5 +239,25 @@ public final class TxnCoordinator {
 
   public long reservedBytes() {
     return reservedBytes;
+  }
+
+  /** Checks the indexes, the queues and the reserved memory against the transactions. */
+  public void audit() {
+    List<KeyQueues.Ticket> tickets = new ArrayList<>();
+    long otherBytes = reservedBytes;
+    for (int i = byAttempt.first(); i >= 0; i = byAttempt.next(i)) {
+      PendingTxn txn = byAttempt.valueAt(i);
+      Check.that(txn.id == byAttempt.keyAt(i), "only a transaction's current attempt runs");
+      otherBytes -= txn.reservedBytes;
+      if (txn.ticket != null) {
+        tickets.add(txn.ticket);
+      }
+    }
+    for (int i = byCommand.first(); i >= 0; i = byCommand.next(i)) {
+      PendingTxn txn = byCommand.valueAt(i);
+      Check.that(txn.equals(byAttempt.get(txn.id)), "a retry finds a transaction that runs");
+    }
+    Check.that(otherBytes == 0, "the memory of transactions adds up", otherBytes);
+    queues.audit(tickets);
   }
 }

@@ -301,7 +301,11 @@ final class CutSearchSimulationTest {
             reachQuorum(group, leader);
           }
         }
-        default -> takeAnswers(group, leader, isNewest);
+        default -> {
+          if (isNewest || random.nextInt(8) == 0) { // a deposed leader's answers are very late
+            takeAnswers(group, leader, isNewest);
+          }
+        }
       }
       leader.sentRound += leader.wantsRound ? 1 : 0;
       leader.wantsRound = false;
