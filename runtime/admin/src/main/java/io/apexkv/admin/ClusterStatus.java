@@ -62,6 +62,11 @@ public record ClusterStatus(Map<Integer, String> addresses, Function<String, Adm
     return List.copyOf(replies.keySet());
   }
 
+  /** For each node, the founders with which its options could found a new cluster. */
+  public SortedMap<Integer, List<String>> bootstrapPeers() {
+    return gather(node -> node.tryInfo().map(info -> info.list("bootstrap_peers")));
+  }
+
   /** The risk that any {@code as-etcd} member reports for the peer ports. */
   public PeerPortRisk peerPortRisk() {
     return gather(node -> Optional.of(node.peerPortRisk())).values().stream()

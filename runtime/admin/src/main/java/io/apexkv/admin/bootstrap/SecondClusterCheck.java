@@ -1,7 +1,6 @@
 package io.apexkv.admin.bootstrap;
 
 import io.apexkv.admin.AdminClient;
-import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
@@ -122,47 +121,16 @@ final class SecondClusterCheck {
     return map.servers().stream().filter(ServerRow::isMember).toList();
   }
 
-  /** Refuses a founder whose options could found its grown cluster again. */
+  /** Refuses a sole founder whose options could found its grown cluster again. */
   static void beforeStart(NodeSettings settings, Superblock stored) throws StartRefused {
     boolean hasChanged =
         JoinFiles.isComplete(settings.dataDirectory())
             || stored.voters().stream().anyMatch(one -> one.cameLater() && !one.isGone());
-    int listed = settings.bootstrapPeers().size();
-    if (hasChanged && (listed == 1 || (listed > 1 && isLastChance(settings)))) {
+    if (hasChanged && settings.bootstrapPeers().size() == 1) {
       throw new StartRefused(
-          "this node's cluster has grown, and no founder runs with --cluster. If the founders lost"
-              + " their directories, --bootstrap would found a second cluster.",
+          "this node's cluster has grown. If the node lost its directory, --bootstrap would found a"
+              + " second cluster.",
           "Add --cluster " + stored.cluster() + ".");
     }
-  }
-
-  /**
-   * Whether the cluster has more members than founders, and all other founders say that they may
-   * found it again. A silent one may have --cluster, so at most one founder is kept from starting.
-   */
-  private static boolean isLastChance(NodeSettings settings) {
-    NodeDialer dialer = NodeDialer.of(settings.tls());
-    List<String> listed = settings.bootstrapPeers();
-    List<AdminClient> others =
-        AdminClient.fanOut(
-                listed,
-                at ->
-                    Optional.of(new AdminClient(dialer, at, PeerState.PATIENCE))
-                        .filter(peer -> mayFound(peer, listed.size())))
-            .stream()
-            .flatMap(Optional::stream)
-            .toList();
-    return others.size() == listed.size() - 1
-        && others
-            .getFirst()
-            .tryCall(NodeConnection::map)
-            .filter(report -> members(report.map()).size() > listed.size())
-            .isPresent();
-  }
-
-  private static boolean mayFound(AdminClient peer, int founders) {
-    return peer.tryInfo()
-        .filter(info -> info.list("bootstrap_peers").size() == founders)
-        .isPresent();
   }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.admin.health;
 
 import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.admin.ClusterClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.shell.Deadline;
@@ -23,7 +24,8 @@ public record StatusReport(
     RepairStatus repairs,
     List<Integer> lagging,
     CertificateSurvey certificates,
-    HistorySurvey histories) {
+    HistorySurvey histories,
+    boolean mayBeFoundedAgain) {
 
   /** How long a replica may take to catch up. It covers a pause for a flush or a snapshot. */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
@@ -66,7 +68,8 @@ public record StatusReport(
         new CertificateSurvey(
             view.status(NodeView::isServing, clients).certificates(), Instant.now()),
         new HistorySurvey(
-            histories, histories.isEmpty() ? List.of() : view.status(clients).historyTraffic()));
+            histories, histories.isEmpty() ? List.of() : view.status(clients).historyTraffic()),
+        Founders.mayFoundAgain(view, clients));
   }
 
   public BlockedKeys blockedKeys() {
@@ -76,7 +79,7 @@ public record StatusReport(
   public Health health() {
     return view.health()
         .with(keyspaces)
-        .degradedIf(!blockedKeys().isEmpty() || !view.outdated().isEmpty())
+        .degradedIf(!blockedKeys().isEmpty() || !view.outdated().isEmpty() || mayBeFoundedAgain)
         .degradedIf(!repairs.isHealthy() || !lagging.isEmpty() || certificates.locksOutClients());
   }
 
@@ -111,6 +114,12 @@ public record StatusReport(
       problems.add(
           ClusterView.outdatedMessage("node", view.outdated())
               + ": to upgrade, stop them all, and start them with this version");
+    }
+    if (mayBeFoundedAgain) {
+      problems.add(
+          "the cluster has grown, and its initial members could found a second one: restart one of"
+              + " them with --cluster "
+              + ClusterAffiliation.idOf(view.descriptions().findFirst().orElseThrow()));
     }
     problems.addAll(certificates.warnings());
     view.serving().stream()

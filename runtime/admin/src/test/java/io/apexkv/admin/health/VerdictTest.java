@@ -36,7 +36,8 @@ class VerdictTest {
         new RepairStatus(new TreeMap<>(Map.of(1, ofFirst))),
         List.of(),
         new CertificateSurvey(Map.of(), Instant.EPOCH),
-        new HistorySurvey(List.of(), List.of()));
+        new HistorySurvey(List.of(), List.of()),
+        false);
   }
 
   @Test

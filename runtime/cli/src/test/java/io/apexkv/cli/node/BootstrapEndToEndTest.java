@@ -175,7 +175,7 @@ class BootstrapEndToEndTest {
 
   @Test
   @Timeout(240)
-  void oneOfSeveralFoundersOfAGrownClusterMustKeepItsPin() throws Exception {
+  void oneOfSeveralFoundersOfAGrownClusterStartsWithoutItsPin() throws Exception {
     configure();
     resolve("node1", "node2", "node3");
     String two = "node1:%d:1,node2:%d:2".formatted(ports.get(0), ports.get(1));
@@ -191,7 +191,7 @@ class BootstrapEndToEndTest {
     start(2, "--peers", two);
     await(2, "peer connected");
     start(1, "--peers", two);
-    assertRefusedWithoutPin(1);
+    await(1, "peer connected");
   }
 
   private ClusterId cluster() {

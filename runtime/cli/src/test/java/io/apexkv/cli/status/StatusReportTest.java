@@ -61,7 +61,8 @@ class StatusReportTest {
         RepairStatus.NONE,
         lagging,
         certificates,
-        new HistorySurvey(List.of(), List.of()));
+        new HistorySurvey(List.of(), List.of()),
+        false);
   }
 
   private static List<String> remarks(StatusReport report) {

@@ -24,6 +24,7 @@ final class StatusReports {
         repairs,
         List.of(),
         new CertificateSurvey(Map.of(), Instant.EPOCH),
-        new HistorySurvey(List.of(), List.of()));
+        new HistorySurvey(List.of(), List.of()),
+        false);
   }
 }
