@@ -108,13 +108,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
   private ApexNode launch() throws StartRefused, IOException, InterruptedException {
     if (Bootstrap.isNeeded(options.directory)) {
       var first =
-          new NodeLauncher.FirstStart(
-              options.partitions,
-              "",
-              options.members.isEmpty(),
-              null,
-              "",
-              /* awaitsUsers= */ false);
+          new NodeLauncher.FirstStart(options.partitions, "", options.members.isEmpty(), null, "");
       NodeLauncher.bootstrap(this, first, reason -> waitForMembers(NAMES.rewrite(reason)));
     }
     NodeLauncher launcher = NodeLauncher.prepare(options.directory, this);

@@ -44,7 +44,7 @@ public final class Bootstrap {
   private final String zone;
   private final String snapshot;
   private final boolean isPositional;
-  private final boolean awaitsUsers;
+
   private final NodeLauncher.@Nullable Admission admission;
 
   /**
@@ -58,7 +58,7 @@ public final class Bootstrap {
     groups = first.groups();
     zone = first.zone();
     snapshot = first.snapshot();
-    awaitsUsers = first.awaitsUsers();
+
     admission = first.admission();
     skipsListening = first.isStandalone();
     List<Member> all = settings.members();
@@ -146,8 +146,7 @@ public final class Bootstrap {
               throw new StartRefused(problem, remedy);
             }
             case BootstrapStep.Format(ClusterId cluster) -> {
-              Superblock first = Superblock.formatted(cluster, self.node(), groups);
-              file.finish(awaitsUsers ? first.with(Superblock.HAS_USERS) : first);
+              file.finish(Superblock.formatted(cluster, self.node(), groups));
               LOG.info("formatted the directory for founder {} of {}", self.node(), cluster);
               return step;
             }

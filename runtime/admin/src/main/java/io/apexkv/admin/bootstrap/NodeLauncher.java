@@ -47,15 +47,13 @@ public final class NodeLauncher {
    * @param admission null if the node may also found a cluster
    * @param snapshot the digest of the snapshot that all founders restore, or empty. With it, the
    *     node never joins a running cluster
-   * @param awaitsUsers whether a founder admits only the cluster key until users are stored
    */
   public record FirstStart(
       int groups,
       String zone,
       boolean isStandalone,
       @Nullable Admission admission,
-      String snapshot,
-      boolean awaitsUsers) {}
+      String snapshot) {}
 
   /** The precondition of a node that may only join. */
   public interface Admission {

@@ -7,8 +7,11 @@ import io.apexkv.kernel.users.UserRules;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.server.access.Secrets;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.node.SuperblockEdits;
 import io.apexkv.server.node.SuperblockPaths;
 import io.apexkv.server.tls.ServerTls;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +35,7 @@ final class InitialUsersOption {
       split = ",",
       paramLabel = "NAME:ROLE",
       description =
-          "Users of a cluster that --bootstrap creates, each for the client certificate of its"
+          "Users of a new or restored cluster that has none, each for the client certificate of its"
               + " name. Other certificates then have no permissions. Default: none.")
   private List<String> users = List.of();
 
@@ -53,16 +56,19 @@ final class InitialUsersOption {
     }
   }
 
-  boolean areGiven() {
-    return !users.isEmpty();
-  }
-
-  /** Whether the node expects users, but has never seen a table that restricts anybody. */
-  boolean mayBeDue(Path directory) {
-    return areGiven()
-        && SuperblockPaths.peek(directory)
-            .filter(it -> it.has(Superblock.HAS_USERS) && !it.has(Superblock.ACCESS_RESTRICTED))
-            .isPresent();
+  /**
+   * Marks the directory of a new cluster before its first boot.
+   *
+   * @return whether the node expects users, but has never seen a table that restricts anybody
+   */
+  boolean prepare(Path directory) throws IOException, StartRefused {
+    if (users.isEmpty()) {
+      return false;
+    }
+    SuperblockEdits.awaitUsers(directory);
+    return SuperblockPaths.peek(directory)
+        .filter(it -> it.has(Superblock.HAS_USERS) && !it.has(Superblock.ACCESS_RESTRICTED))
+        .isPresent();
   }
 
   private UserTable table() {

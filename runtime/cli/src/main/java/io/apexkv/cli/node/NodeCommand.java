@@ -318,12 +318,7 @@ public final class NodeCommand extends ApexCommand {
       String snapshot = asEtcd == null ? "" : asEtcd.snapshot;
       var first =
           new NodeLauncher.FirstStart(
-              bootstrap.groups(),
-              mapOptions.zone(),
-              false,
-              admission,
-              snapshot,
-              initialUsers.areGiven());
+              bootstrap.groups(), mapOptions.zone(), false, admission, snapshot);
       NodeSettings founder = entry.settings(node, founders(config));
       startLogs();
       if (asEtcd != null) {
@@ -338,7 +333,7 @@ public final class NodeCommand extends ApexCommand {
     NodeSettings settings = audit.applyTo(launcher.settings(), options.logFileBytes());
 
     HttpStart http = new HttpStart(options.http(), settings);
-    boolean awaitsUsers = initialUsers.mayBeDue(directory());
+    boolean awaitsUsers = initialUsers.prepare(directory());
     writePid();
     Optional<MutantInFront> mutant = MutantInFront.find();
     Optional<EndpointLauncher> endpoint =

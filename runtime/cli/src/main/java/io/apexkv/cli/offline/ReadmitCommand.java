@@ -4,8 +4,8 @@ import io.apexkv.console.command.ApexCommand;
 import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.server.node.Readmission;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.node.SuperblockEdits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class ReadmitCommand extends ApexCommand {
 
   @Override
   public Integer call() throws IOException, StartRefused {
-    Optional<Superblock> readmitted = Readmission.of(directory);
+    Optional<Superblock> readmitted = SuperblockEdits.readmit(directory);
     String text =
         readmitted
             .map(ReadmitCommand::nextSteps)

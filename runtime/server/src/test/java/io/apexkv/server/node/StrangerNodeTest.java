@@ -72,7 +72,7 @@ class StrangerNodeTest {
       try (RunningNode _ = RunningNode.start(second)) {
         await("first", found -> found.voters().get(1).heardBootId() != heard);
       }
-      assertTrue(Readmission.of(temporary.resolve("copy")).isEmpty());
+      assertTrue(SuperblockEdits.readmit(temporary.resolve("copy")).isEmpty());
       assertEquals(ByteBuffer.wrap(older), ByteBuffer.wrap(Files.readAllBytes(file("copy"))));
 
       NodeSettings copy =
@@ -80,7 +80,7 @@ class StrangerNodeTest {
       for (int attempt = 0; attempt < 2; attempt++) {
         String ending = RunningNode.start(copy).awaitEnding().toString();
         assertTrue(ending.contains("runs on an older copy"), ending);
-        assertTrue(Readmission.of(temporary.resolve("copy")).isPresent());
+        assertTrue(SuperblockEdits.readmit(temporary.resolve("copy")).isPresent());
       }
     }
   }

@@ -13,21 +13,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
-/** Clears the superblock's REFUSED flag in a data directory that was rejected as a stale copy. */
-public final class Readmission {
+/** Changes the superblock of a data directory on which no node runs. */
+public final class SuperblockEdits {
 
-  private Readmission() {}
+  private SuperblockEdits() {}
+
+  /**
+   * Clears the flag of a directory that was refused as an older copy.
+   *
+   * @return the new superblock; empty if the flag was not set
+   */
+  public static Optional<Superblock> readmit(Path directory) throws IOException, StartRefused {
+    return edit(directory, stored -> stored.has(Superblock.REFUSED), BootRecord::readmitted);
+  }
+
+  /** Makes a formatted or restored directory wait for users, if its cluster is new and has none. */
+  public static void awaitUsers(Path directory) throws IOException, StartRefused {
+    Predicate<Superblock> isNew =
+        stored ->
+            stored.bootCounter() == 0
+                && !stored.has(Superblock.JOINED)
+                && !stored.has(Superblock.HAS_USERS);
+    if (SuperblockPaths.peek(directory).filter(isNew).isPresent()) {
+      var _ = edit(directory, isNew, stored -> stored.with(Superblock.HAS_USERS));
+    }
+  }
 
   /**
    * Writes a new superblock copy beside the newest, so the change is crash-atomic. The node's next
    * start propagates it to the other file.
    *
-   * @return the new superblock; empty if the flag was not set
    * @throws StartRefused if the path is not a data directory, is in use, or has a corrupt
    *     superblock
    */
-  public static Optional<Superblock> of(Path directory) throws IOException, StartRefused {
+  private static Optional<Superblock> edit(
+      Path directory, Predicate<Superblock> isNeeded, UnaryOperator<Superblock> change)
+      throws IOException, StartRefused {
     Path file = directory.resolve(FileNames.of(Superblock.FILE));
     if (!SuperblockPaths.existIn(directory) || (Files.exists(file) && !Files.isReadable(file))) {
       throw new StartRefused(
@@ -41,14 +65,14 @@ public final class Readmission {
     Superblock unlocked = SuperblockPaths.read(directory).newest();
     int node = unlocked == null ? 0 : (int) unlocked.node();
     try (DataDirectory open = DataDirectory.open(directory, node, null)) {
-      if (!open.superblock().has(Superblock.REFUSED)) {
+      if (!isNeeded.test(open.superblock())) {
         return Optional.empty();
       }
       SuperblockFiles found = SuperblockPaths.read(directory);
       if (found.problem() != null) {
         throw new StartRefused("'" + file + "' is damaged.", Damage.ADVICE);
       }
-      Superblock next = BootRecord.readmitted(open.superblock()).withSequence(found.nextSequence());
+      Superblock next = change.apply(open.superblock()).withSequence(found.nextSequence());
       boolean isInFirst = found.first().sequence() == open.superblock().sequence();
       write(isInFirst ? file : directory.resolve(FileNames.of(Superblock.SECOND_FILE)), next);
       return Optional.of(next);
