@@ -11,7 +11,7 @@ if [ -n "${TMPDIR:-}" ] && ! { [ -d "$TMPDIR" ] && [ -w "$TMPDIR" ]; }; then uns
 if ! true 3<&0; then exec </dev/null; fi 2>/dev/null
 if ! true 3>&1; then
   case ${1:-} in
-  backup | export) exec 1</dev/null ;; # writes fail, so that no data vanishes
+  backup | export | user) exec 1</dev/null ;; # writes fail, so that no data vanishes
   *) exec >/dev/null ;;
   esac
 fi 2>/dev/null

@@ -84,6 +84,7 @@ public final class SalvageCommand extends RecoveryCommand {
     List<CorruptRange> ranges = new ArrayList<>(copies.ranges());
     losses.forEach(loss -> ranges.addAll(loss.ranges));
     if (ranges.isEmpty()) {
+      requireAllReports(census.map(), repairs);
       List<String> sentences = new ArrayList<>(Outlook.asSentences(repairs.problems("server")));
       sentences.addFirst("No key range is known to lack an intact copy.");
       say(facts(ranges, false), sentences);
@@ -124,6 +125,19 @@ public final class SalvageCommand extends RecoveryCommand {
       result.addAll(tornTransactionWarning(census.map()));
     }
     say(facts(ranges, true), result);
+  }
+
+  /** A silent server may be the only one to know of a loss. */
+  private static void requireAllReports(ClusterMap map, RepairStatus repairs) {
+    for (ServerRow server : map.servers()) {
+      if (server.isMember()
+          && server.state() != ServerRow.State.LOST
+          && !repairs.reports().containsKey(server.id())) {
+        throw new UserMistake(
+            "no lost key range is known, but server " + server.id() + " does not answer.",
+            "Start it. If it is permanently lost, run 'apex server replace' first.");
+      }
+    }
   }
 
   private static Loss loss(Census census, RepairStatus repairs, Testimony said) {

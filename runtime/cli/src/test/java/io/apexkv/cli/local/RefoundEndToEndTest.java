@@ -50,6 +50,7 @@ class RefoundEndToEndTest extends LocalClusterFixture {
     apex("kill", "3"); // so that server 1 has the write
     apex("cli", "PUT", "k", "kept").said("OK");
     apex("explain", "k").said("voted for it");
+    apex("salvage").ended(64).said("server 3 does not answer");
     apex("kill", "all");
     apex("restart", "1");
 
