@@ -115,7 +115,7 @@ public final class NodeDialer {
 
   /**
    * Returns a copy that keeps the default user's permissions at a closed peer port, as servers do.
-   * A command must not use it before the cluster has admitted that command as an admin.
+   * A command may use it only if it owns the cluster's directory, or was admitted as an admin.
    */
   public NodeDialer asMember() {
     return as("", MemberLogin.INSTANCE);

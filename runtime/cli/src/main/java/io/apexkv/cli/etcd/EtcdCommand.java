@@ -1,7 +1,5 @@
 package io.apexkv.cli.etcd;
 
-import io.apexkv.admin.NodeConnector;
-import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.WideningCheck;
 import io.apexkv.admin.tls.EndpointTls;
 import io.apexkv.cli.log.Logs;
@@ -9,6 +7,7 @@ import io.apexkv.cli.process.AotCache;
 import io.apexkv.cli.process.BackgroundTraining;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.HeapTrimmer;
+import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.tls.EndpointTlsOptions;
@@ -190,10 +189,8 @@ public final class EtcdCommand extends ApexCommand {
     while (true) {
       try {
         List<String> answering = servers.reach(dir).addresses();
-        NodeDialer dialer = NodeConnector.dialer(answering.getFirst());
-        if (isLocal && dialer.tls() == null && dialer.login().length == 0) {
-          // It belongs to the local cluster, so it must stay when 'auth enable' closes the ports.
-          NodeConnector.configure(_ -> dialer.asMember());
+        if (isLocal) {
+          LocalTls.dialAsMember(answering.getFirst());
         }
         return ClusterLink.await(isLocal ? answering : servers.given(), keyspace);
       } catch (UserMistake mistake) {

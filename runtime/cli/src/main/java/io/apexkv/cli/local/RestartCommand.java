@@ -81,7 +81,8 @@ public final class RestartCommand extends ApexCommand {
       NewCluster.requireData(files, cluster, dir);
       Rehearsal.requireStart(files, cluster);
       List<Integer> chosen = NodeChoice.parse(choice).resolve(files, cluster);
-      new RollingRestart(files, cluster, dir, new RecordOptions(), timeoutSeconds, screen)
+      new RollingRestart(
+              files, cluster, dir, new RecordOptions(), timeoutSeconds, screen, (_, _) -> "")
           .run(view, chosen);
       if (NodeChoice.parse(choice) instanceof NodeChoice.All) {
         restartEndpoint(files, cluster, screen);

@@ -28,7 +28,8 @@ record RollingRestart(
     DirOption dir,
     RecordOptions recording,
     int timeoutSeconds,
-    Screen screen) {
+    Screen screen,
+    FailedStart.TakeBack takeBack) {
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
@@ -81,7 +82,10 @@ record RollingRestart(
     if (!result.reached()) {
       String untouched =
           later.isEmpty() ? "" : "Not restarted: " + Amounts.numbered("node", later) + ".";
-      throw new FailedStart(files, dir, (ended, available) -> untouched)
+      throw new FailedStart(
+              files,
+              dir,
+              (ended, available) -> (untouched + " " + takeBack.takeBack(ended, available)).strip())
           .explain(started, result, timeoutSeconds);
     }
     if (!later.isEmpty() || result.view().health().isAvailable()) {

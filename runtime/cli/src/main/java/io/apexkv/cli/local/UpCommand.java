@@ -13,6 +13,7 @@ import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalEtcd;
 import io.apexkv.cli.process.LocalHttp;
 import io.apexkv.cli.process.LocalMigration;
+import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.process.NewCluster;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.cli.process.NodeStarter;
@@ -144,6 +145,7 @@ public final class UpCommand extends ApexCommand {
       EtcdReconciler etcd = etcdStart(files);
       etcd.validate(cluster);
       save(files, before, cluster, screen);
+      LocalTls.dialAsMember(cluster.address(cluster.ids().getFirst()));
       if (before != null && before.offeredLevel() < ClusterLevel.OLDEST) {
         screen.paragraph(
             "The saved --hold-level %d is too low for this version. The cluster rises to level %d, and can't be rolled back to a version before 0.3.0."
@@ -159,13 +161,21 @@ public final class UpCommand extends ApexCommand {
         new LeaderMoves(List.of(1L), 2, Duration.ofSeconds(timeoutSeconds)).run(view.answering());
         view = await(files, cluster, started, (result, available) -> "");
       }
-      AdminBootstrap.addIfMissing(files, cluster, view.answering());
+      boolean isNewlySecure = before == null || !before.isSecure();
+      AdminBootstrap.addIfMissing(files, cluster, isNewlySecure, view.answering());
       cluster = cluster.retain(view::expects);
       stopThoseOut(files);
       NewCluster.requireData(files, cluster, dir); // only now: replacing a node needs the others
       List<Integer> outdated = lackingOptions(files, cluster, plan, started);
-      if (!outdated.isEmpty()) {
-        new RollingRestart(files, cluster, dir, recording, timeoutSeconds, screen)
+      if (before != null && !outdated.isEmpty()) {
+        new RollingRestart(
+                files,
+                cluster,
+                dir,
+                recording,
+                timeoutSeconds,
+                screen,
+                restarting(files, before, cluster))
             .run(ClusterViews.local(files, cluster, RollingRestart.LOOK_PATIENCE), outdated);
         view = await(files, cluster, List.of(), (result, available) -> "");
       }
@@ -183,6 +193,23 @@ public final class UpCommand extends ApexCommand {
           .print(cluster, view, startedNodes + outdated.size(), System.nanoTime() - began);
       return ExitCodes.OK;
     }
+  }
+
+  /** Starts a node that can't run with the new options again with its old ones. */
+  private FailedStart.TakeBack restarting(
+      ClusterFiles files, LocalCluster before, LocalCluster tried) {
+    return (result, available) -> {
+      String restored = new SavedSettings(files, before, tried).takeBack(result, available);
+      NodeStarter starter = new NodeStarter(files, before, new RecordOptions());
+      List<Started> started = new ArrayList<>();
+      for (int node : tried.ids()) {
+        if (files.hasData(node) && files.pid(node).living() == null) {
+          started.add(starter.start(node));
+        }
+      }
+      var _ = await(files, tried, started, (_, _) -> restored);
+      return (restored + " All nodes now run again.").strip();
+    };
   }
 
   /** The nodes that already ran, and without a given option. The saved settings may be newer. */

@@ -1,5 +1,6 @@
 package io.apexkv.cli.process;
 
+import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.cli.tls.ClientTlsOptions;
@@ -32,6 +33,17 @@ public final class LocalTls {
   /** The dialer for a local node, using the cluster key if secure. Empty for other addresses. */
   public Optional<NodeDialer> dialer(String address) {
     return clusterAt(address).map(cluster -> cluster.isSecure() ? withKey() : plain());
+  }
+
+  /**
+   * Lets a process that belongs to the local cluster through ports that {@code auth enable} has
+   * closed, unless it has credentials for this node.
+   */
+  public static void dialAsMember(String address) {
+    NodeDialer dialer = NodeConnector.dialer(address);
+    if (dialer.tls() == null && dialer.login().length == 0) {
+      NodeConnector.configure(_ -> dialer.asMember());
+    }
   }
 
   /** A cluster that was secure once still has its users. */

@@ -218,6 +218,11 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
     apex("up --memory 128m", "--ports", Ports.someFree(1).toString()).ended(0);
     assertFalse(apex("up --memory 128m").ended(0).says("restarted"));
     apex("up --memory 160m").ended(0).said("node 1 restarted");
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      int offset = taken.getLocalPort() - cluster("apex").port(1);
+      apex("up --http=%+d".formatted(offset)).ended(1).said("The old settings were restored");
+    }
+    apex("status").ended(0);
     NodeProcess node = Objects.requireNonNull(files().pid(1).living());
     assertTrue(node.arguments().contains("--memory=160m"));
 
@@ -228,6 +233,18 @@ class LocalClusterEndToEndTest extends LocalClusterFixture {
     } finally {
       files().pid(1).write(node);
     }
+  }
+
+  @Test
+  @Tag("full")
+  void secureRestrictsDefaultAlsoInAClusterThatHasUsers() {
+    apex("up --memory 128m", "--ports", Ports.someFree(1).toString()).ended(0);
+    apex("user add admin --role reader").ended(0);
+    apex("down").ended(0);
+    apex("up --secure").ended(0);
+
+    apex("user list").ended(0).said("admin2");
+    assertTrue(Files.exists(files().adminToken()));
   }
 
   @Test

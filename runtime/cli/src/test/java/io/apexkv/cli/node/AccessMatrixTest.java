@@ -10,6 +10,7 @@ import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.tls.ClientTlsFiles;
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.local.Ports;
 import io.apexkv.cli.process.NodeStarter;
 import io.apexkv.cli.status.HistoryCatalog;
 import io.apexkv.cli.tls.CertFolder;
@@ -247,6 +248,20 @@ class AccessMatrixTest {
     assertFalse(apex("user list").ended(0).says("watcher"));
   }
 
+  @Test
+  void formattedAndRestoredClustersGetTheirInitialUsers() throws Exception {
+    String secure = secure();
+    startNode(secure);
+    apex("backup @/open.backup").ended(0);
+    for (String creation : List.of("format", "restore @/open.backup")) {
+      stopAll();
+      Files.move(directory.resolve("data"), directory.resolve("old" + creation.length()));
+      run(creation + " --cluster=5eed --id=1 @/data").ended(0);
+      startNode(secure + " --initial-users=watcher:admin");
+      Deployment.await(() -> apex("user list").says("certificate watcher"));
+    }
+  }
+
   /** Runs {@link #main} in a network namespace whose loopback device has a second address. */
   @Test
   void callersFromBeyondLoopback() throws Exception {
@@ -373,7 +388,8 @@ class AccessMatrixTest {
       addRoot("anonymous");
       call("anonymous", "auth/enable", "{}");
       run("down --dir=@/up").ended(0);
-      run(up).ended(0);
+      run(up + " --cross-partition-transactions").ended(0);
+      run("up --dir=@/up --timeout=240 --add --port=" + Ports.someFree(1)).ended(0);
       expect(
           """
                      binary redis etcd
