@@ -118,6 +118,8 @@ public enum Knob {
   LOOKUP_BYTES(1 << 20),
   /** Pinned items of all groups. One group at a time may exceed this. */
   PINNED_BYTES(16 << 20),
+  /** From this length on, a value that its entry does not read is pinned truncated. */
+  PINNED_VALUE_BYTES(16 << 10),
   /** Range reads of tables in flight. */
   CONCURRENT_RANGE_READS(8),
   /** Keys that a range read collects at once, whatever its caller asks for. */

@@ -41,6 +41,8 @@ class StoreBoundaryTest {
         .doNotHaveSimpleName("SortedKeyCache") // continues with the secondary index
         .and()
         .doNotHaveSimpleName("LeaseKeys") // only estimates work
+        .and()
+        .doNotHaveSimpleName("KeyspaceAudit") // with tables, it checks only lower bounds
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName(STORE + "ResidentKeys")

@@ -3,7 +3,9 @@ package io.apexkv.kernel.mvcc;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
@@ -170,5 +172,24 @@ final class KeyCountCache {
 
   private void remove(int index) {
     heapBytes -= segments.remove(index).heapBytes();
+  }
+
+  /** Recounts each segment. With SSTables, the memtable gives only a lower bound. */
+  void audit(Engine engine) {
+    ByteBuffer end = KeySpan.OPEN;
+    int bytes = 0;
+    for (Segment segment : segments) {
+      Check.that(KeySpan.compare(end, segment.from) <= 0, "cached segments are disjoint");
+      long keys =
+          KeyspaceAudit.sumInMemory(
+              engine, segment.from, segment.to, head -> VersionHeader.isLive(head) ? 1 : 0);
+      Check.that(
+          engine.mayWait() ? keys <= segment.liveKeys : keys == segment.liveKeys,
+          "a cached count is exact",
+          keys);
+      end = segment.to;
+      bytes += segment.heapBytes();
+    }
+    Check.that(bytes == heapBytes, "cached segments add up", bytes);
   }
 }

@@ -2,8 +2,10 @@ package io.apexkv.kernel.mvcc;
 
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
+import java.nio.ByteBuffer;
 import java.util.function.ToLongFunction;
 
 /** Recounts the items of one keyspace. With SSTables, the memtable gives only lower bounds. */
@@ -75,7 +77,19 @@ final class KeyspaceAudit {
   }
 
   private long sum(int area, ToLongFunction<ValueRef> weight) {
-    return MvccItems.sumInMemory(
-        engine, key.first(area, metadata.id).copy(), key.prefixEnd().copy(), weight);
+    return sumInMemory(engine, key.first(area, metadata.id).copy(), key.prefixEnd().copy(), weight);
+  }
+
+  /** Adds up a weight over the items of {@code [from, to)} that are in the memtable. */
+  static long sumInMemory(
+      Engine engine, ByteBuffer from, ByteBuffer to, ToLongFunction<ValueRef> weight) {
+    ValueRef item = new ValueRef();
+    long sum = 0;
+    for (boolean has = ResidentKeys.seek(engine, from, from.capacity(), item);
+        has && item.compareKey(to, 0, to.capacity()) < 0;
+        has = ResidentKeys.step(engine, false, item)) {
+      sum += item.isTombstone() ? 0 : weight.applyAsLong(item);
+    }
+    return sum;
   }
 }

@@ -1,11 +1,7 @@
 package io.apexkv.kernel.mvcc;
 
-import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.RevisionKeys;
-import java.nio.ByteBuffer;
-import java.util.function.ToLongFunction;
 
 /** Classifies the stored items of group 1, for a salvage. */
 public final class MvccItems {
@@ -37,18 +33,5 @@ public final class MvccItems {
       case MvccKey.MEMBERS, MvccKey.LEASES, MvccKey.EXPIRIES -> true;
       default -> false;
     };
-  }
-
-  /** Adds up a weight over the items of {@code [from, to)} that are in the memtable. */
-  static long sumInMemory(
-      Engine engine, ByteBuffer from, ByteBuffer to, ToLongFunction<ValueRef> weight) {
-    ValueRef item = new ValueRef();
-    long sum = 0;
-    for (boolean has = ResidentKeys.seek(engine, from, from.capacity(), item);
-        has && item.compareKey(to, 0, to.capacity()) < 0;
-        has = ResidentKeys.step(engine, false, item)) {
-      sum += item.isTombstone() ? 0 : weight.applyAsLong(item);
-    }
-    return sum;
   }
 }

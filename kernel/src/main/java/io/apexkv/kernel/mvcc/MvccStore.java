@@ -262,6 +262,7 @@ public final class MvccStore {
       isSummarized = false;
       Check.that(hasAny() == hadAny && dueMillis == cachedMillis, "the summary is current");
     }
+    counts.audit(engine);
     for (int last = 0; summarized.loadAfter(last); last = summarized.id) {
       if (summarized.state != KeyspaceMetadata.DROPPED) {
         new KeyspaceAudit(engine, summarized).run();

@@ -63,6 +63,7 @@ final class StorageSubsystem {
     slabs.audit();
     disk.audit();
     wal.audit();
+    snapshots.audit();
     lsm.audit();
     diskSpace.audit();
   }

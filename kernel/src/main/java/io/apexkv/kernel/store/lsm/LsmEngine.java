@@ -524,6 +524,7 @@ final class LsmEngine extends ForwardingEngine {
           coldKeys >= 0 && coldBytes >= coldKeys * Items.HEADER_BYTES, "keys add up", coldKeys);
       Check.that(coldBytes <= versions.current().itemBytes(), "the tables have all other keys");
     }
+    diskTier.expiry().index().audit();
     return diskTier.pins().bytes();
   }
 }

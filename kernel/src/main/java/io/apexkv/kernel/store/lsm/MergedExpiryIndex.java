@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Items;
@@ -190,6 +191,21 @@ final class MergedExpiryIndex {
         entries.accept(ahead);
       }
     }
+  }
+
+  /** Checks the heap against the iterators, which must not move while they are in it. */
+  void audit() {
+    int live = 0;
+    for (int i = iterators.first(); i >= 0; i = iterators.next(i)) {
+      ExpiryIndexIterator iterator = iterators.valueAt(i);
+      if (iterator.millis() != Items.NEVER) {
+        live++;
+        Check.that(
+            !queue.isEmpty() && queue.element().millis() <= iterator.millis(),
+            "the heap has the first expiry on top");
+      }
+    }
+    Check.that(live == queue.size(), "the heap has each unfinished expiry index", live);
   }
 
   /** Retains the version during a block read. */

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
@@ -9,6 +10,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.version.VersionSet;
+import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
@@ -38,6 +40,7 @@ final class PinnedItems implements Engine.ReadCallback {
   private int lookupId;
 
   private boolean isLookupInFlight;
+  private boolean lookupNeedsValue;
   private final LazyTicket ticket;
 
   /** The size of the copies, plus a reservation for the lookup in flight. */
@@ -70,6 +73,7 @@ final class PinnedItems implements Engine.ReadCallback {
     }
     if (!isLookupInFlight) {
       isLookupInFlight = true;
+      lookupNeedsValue = needsValue;
       hold(maxBytes);
       wanted.set(key, keyOffset, keyLength);
       scheduler
@@ -85,12 +89,24 @@ final class PinnedItems implements Engine.ReadCallback {
     if (cookie != lookupId) {
       return;
     }
-    pinAs(wanted.buffer(), 0, wanted.length(), item);
+    boolean omitsValue = !lookupNeedsValue && item != null && isLong(item);
+    pinAs(wanted.buffer(), 0, wanted.length(), item, omitsValue);
     endLookup();
+  }
+
+  /** A lock is always whole. */
+  private boolean isLong(ValueRef item) {
+    return !LockQueue.hasForm(item.buffer(), item.offset(), item.length())
+        && !scheduler.reads().knobs().allows(Knob.PINNED_VALUE_BYTES, item.length());
   }
 
   /** See {@link Engine#pinAs}. */
   void pinAs(ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef item) {
+    pinAs(key, keyOffset, keyLength, item, false);
+  }
+
+  private void pinAs(
+      ByteBuffer key, int keyOffset, int keyLength, @Nullable ValueRef item, boolean omitsValue) {
     int known = offsetOf(key, keyOffset, keyLength);
     if (known < 0) {
       keys.addInt(keyLength);
@@ -100,7 +116,9 @@ final class PinnedItems implements Engine.ReadCallback {
       return;
     }
     keys.buffer().putInt(known, item == null ? ABSENT : items.length());
-    if (item != null) {
+    if (item != null && omitsValue) {
+      items.addTruncated(item);
+    } else if (item != null) {
       items.add(item);
     }
   }

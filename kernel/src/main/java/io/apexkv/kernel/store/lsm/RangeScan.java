@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.lsm;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.CopiedPage;
 import io.apexkv.kernel.store.GrowingBuffer;
@@ -146,7 +147,9 @@ final class RangeScan {
 
   /** False if the page ends before this item. */
   private boolean visit(ValueRef item, @Nullable RunCursor source) {
-    boolean isShadowed = visited > 0 && item.compareKey(lastKey.buffer(), 0, lastKey.length()) == 0;
+    int order = visited == 0 ? 0 : item.compareKey(lastKey.buffer(), 0, lastKey.length());
+    Check.that(whole.isBackwards() ? order <= 0 : order >= 0, "merged runs are in key order");
+    boolean isShadowed = visited > 0 && order == 0;
     boolean isLive = !isShadowed && page.takes(item, source == null ? -1 : source.age());
     if (!isShadowed) {
       if (visited > 0 && ((isLive && page.isFull()) || !hasBudget())) {

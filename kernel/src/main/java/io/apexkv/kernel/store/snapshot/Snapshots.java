@@ -8,6 +8,7 @@ import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.RepairTracker;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
@@ -86,6 +87,7 @@ public final class Snapshots implements SnapshotScheduler {
 
   private boolean isDeleting;
   private boolean hasMore;
+  private boolean wasOverdrawn;
 
   /** The group into whose next file a snapshot of another server comes, if any. */
   private long reservedGroup = NONE;
@@ -702,6 +704,14 @@ public final class Snapshots implements SnapshotScheduler {
     tables.saved(header.group());
     traces.add(Trace.SNAPSHOT_WRITTEN, header.group(), header.index(), header.payloadBytes());
     wal.covered(header.group(), header.index());
+    wasOverdrawn |= save != null && save.isOverdrawn();
     save = null;
+  }
+
+  /** Checks the jobs, and the margins of all saves so far. */
+  public void audit() {
+    Check.that(!wasOverdrawn, "each change of an item waits for space in a running snapshot");
+    Check.that(save == null || load == null, "a load and a save do not share their buffers");
+    Check.that(groups.containsAll(unloaded), "a dropped replica is not loaded");
   }
 }

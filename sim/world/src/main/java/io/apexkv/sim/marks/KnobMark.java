@@ -122,6 +122,7 @@ public record KnobMark(Knob knob) implements Mark {
           BLOCK_DELIVERY_BYTES,
           LOOKUP_BYTES,
           PINNED_BYTES,
+          PINNED_VALUE_BYTES,
           CONCURRENT_RANGE_READS,
           RANGE_PAGE_KEYS,
           RANGE_PAGE_BLOCKS,
