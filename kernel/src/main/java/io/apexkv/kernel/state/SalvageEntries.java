@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
+import io.apexkv.kernel.store.Engine;
 import java.nio.ByteBuffer;
 
 /** Applies a SALVAGE when its arbiter allows. It also owns the purge after a salvaged snapshot. */
@@ -57,6 +58,10 @@ final class SalvageEntries implements EntryHandler {
       job =
           new SalvageEntry(machine, entry.buffer, entry.offset, endsRecovery ? purge : null, knobs);
       purge = endsRecovery ? null : purge;
+    }
+    if (!job.hasBegun() && !entry.snapshot.mayChange()) { // it may have begun during the wait
+      entry.ticket = Engine.READY;
+      return false;
     }
     return switch (job.hasBegun()
         ? Salvage.Decision.APPLY

@@ -8,6 +8,8 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
@@ -15,6 +17,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A key's history is the indexes of the entries that made and changed it. */
@@ -58,6 +61,20 @@ class StateMachineTest {
     assertFalse(find());
     apply(12, ClientCommand.PUT, part("k"), part("1"));
     assertHistory(12, 12);
+  }
+
+  @Test
+  void aWaitingSalvageAlsoWaitsForASnapshotThatHasBegunMeanwhile() {
+    ByteBuffer payload = new Salvage(1, List.of(KeySpan.ALL)).encode();
+    ByteBuffer entry = ByteBuffer.allocate(200);
+    entry.put(EntryCodec.HEADER_BYTES, payload, 0, payload.limit());
+    EntryCodec.putHeader(entry, 0, payload.limit(), EntryCodec.SALVAGE, 1, 1000);
+    assertEquals(Outcome.WAITS, machine.prepare(10, entry, 0, 1, () -> true));
+
+    machine.onSalvage((_, _, _) -> Salvage.Decision.SKIP);
+    assertEquals(Outcome.WAITS, machine.prepare(10, entry, 0, 1, () -> false));
+    assertEquals(Engine.READY, machine.ticket());
+    assertEquals(Outcome.READY, machine.prepare(10, entry, 0, 1, () -> true));
   }
 
   private void assertHistory(long created, long changed) {
