@@ -44,7 +44,6 @@ public final class Bootstrap {
   private final String zone;
   private final String snapshot;
   private final boolean isPositional;
-
   private final NodeLauncher.@Nullable Admission admission;
 
   /**
@@ -58,7 +57,6 @@ public final class Bootstrap {
     groups = first.groups();
     zone = first.zone();
     snapshot = first.snapshot();
-
     admission = first.admission();
     skipsListening = first.isStandalone();
     List<Member> all = settings.members();

@@ -71,7 +71,8 @@ final class FailedStart {
         takenBack.isEmpty()
             ? "The whole log: " + ClusterFiles.shown(files.log(died.node())) + "."
             : takenBack;
-    return new UserMistake(ExitCodes.FAILED, problem, remedy(available) + " " + rest + " " + words);
+    String remedy = files.pid(died.node()).living() == null ? remedy(available) + " " : "";
+    return new UserMistake(ExitCodes.FAILED, problem, remedy + rest + " " + words);
   }
 
   private String remedy(boolean available) {

@@ -33,6 +33,7 @@ import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClusterLevel;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +162,11 @@ public final class UpCommand extends ApexCommand {
         new LeaderMoves(List.of(1L), 2, Duration.ofSeconds(timeoutSeconds)).run(view.answering());
         view = await(files, cluster, started, (result, available) -> "");
       }
-      boolean isNewlySecure = before == null || !before.isSecure();
+      // Without a token, an earlier `up --secure` was interrupted.
+      boolean isNewlySecure =
+          before == null
+              || !before.isSecure()
+              || (plan.nodeOptions().containsKey("secure") && !Files.exists(files.adminToken()));
       AdminBootstrap.addIfMissing(files, cluster, isNewlySecure, view.answering());
       cluster = cluster.retain(view::expects);
       stopThoseOut(files);
@@ -208,7 +213,10 @@ public final class UpCommand extends ApexCommand {
         }
       }
       var _ = await(files, tried, started, (_, _) -> restored);
-      return (restored + " All nodes now run again.").strip();
+      return (restored
+              + " All nodes run again. Those that were restarted before keep the new options until"
+              + " 'apex restart all'.")
+          .strip();
     };
   }
 
