@@ -39,7 +39,8 @@ record ChangeReport(
   String text() {
     String since = " since " + Printable.of(revision);
     List<String> others = change.otherFiles();
-    if (change.sources().isEmpty() && others.isEmpty()) {
+    boolean isIdle = change.sources().isEmpty() && summary.totals().runs() == 0;
+    if (isIdle && others.isEmpty()) {
       return "nothing has changed" + since + "\nTo test the last commit: --changed HEAD~1";
     }
     StringWriter text = new StringWriter();
@@ -53,7 +54,7 @@ record ChangeReport(
         out.println("  and " + (others.size() - MAX_OTHER_FILES) + " more; --json lists all");
       }
     }
-    if (change.sources().isEmpty()) {
+    if (isIdle) {
       return text + "no simulated code has changed" + since + ", so nothing ran";
     }
     printLines(out, since);

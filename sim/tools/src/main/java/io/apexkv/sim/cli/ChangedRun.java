@@ -30,6 +30,9 @@ record ChangedRun(CommandLine line, CampaignOptions options, boolean json) {
   /** The budget without {@code --minutes} and {@code --seeds}. It includes the JIT compiler. */
   private static final long CPU_NANOS = 180_000_000_000L;
 
+  /** More jobs would spend that budget on cold runs, before any has reported its hits. */
+  private static final int MAX_JOBS = 4;
+
   /** Runs and reports; false if a run failed, or the command was stopped. */
   boolean run(Installation checkout, String revision, SubjectFactory kernels, Set<String> off)
       throws IOException, InterruptedException {
@@ -41,7 +44,7 @@ record ChangedRun(CommandLine line, CampaignOptions options, boolean json) {
     CampaignSummary summary =
         CampaignSummary.empty(
             new BuildIdentity("", "", ""), KernelWork.options(PlanOptions.NONE, off));
-    if (!change.sources().isEmpty()) {
+    if (!change.sources().isEmpty() || !options.search().firstPlans().isEmpty()) {
       summary = run(summary, new AimedWork(search, probes, kernels, off));
     }
     ChangeReport report = new ChangeReport(revision, change, probes.probes(), search, summary);
@@ -79,7 +82,7 @@ record ChangedRun(CommandLine line, CampaignOptions options, boolean json) {
     Campaign campaign = new Campaign(empty);
     try (ShutdownLatch ctrlC = new ShutdownLatch()) {
       campaign.run(
-          new LocalWorkers(options.jobs(), work),
+          new LocalWorkers(countsCpu ? Math.min(options.jobs(), MAX_JOBS) : options.jobs(), work),
           seeds,
           monitor,
           () -> ctrlC.isRequested() || !campaign.summary().totals().failed().isEmpty());

@@ -32,8 +32,11 @@ record GitChange(List<ChangedSource> sources, List<String> otherFiles) {
           "(?:kernel|sim/world|sim/checker|clients/java(?=.*/client/(?:core|history)/))"
               + "/src/main/java/([\\w/]+)\\.java");
 
+  /**
+   * The formatter indents a comment's asterisk by an odd number, and a product's by an even one.
+   */
   private static final Pattern NO_CODE =
-      Pattern.compile("\\s*((//|/\\*|\\*/|\\* |import |package ).*|\\*|@\\w+)?");
+      Pattern.compile("\\s*((//|import |package ).*|/\\*(?!.*\\*/.).*|@\\w+)?|(  )* \\*.*");
 
   private static final Pattern HUNK = Pattern.compile("@@ \\S+ \\+(\\d+).*");
   private static final String NEW_FILE = "+++ ";

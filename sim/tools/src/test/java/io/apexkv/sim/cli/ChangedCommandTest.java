@@ -90,6 +90,21 @@ class ChangedCommandTest {
   }
 
   @Test
+  void aWrappedProductAndANamedArgumentAreCode() throws IOException {
+    changeFrom(SOURCE);
+    String text = "/**\n * Text.\n */\n    * factor\n    /* isNamed= */ true\n  /* Text. */\n";
+    write(KNOBS.replace("Knobs", "Knob"), text);
+    assertEquals(List.of(Set.of(4, 5)), changedLines());
+  }
+
+  @Test
+  @Tag("long")
+  void theCorpusRunsAlsoWithoutAChange() throws IOException {
+    changeFrom(SOURCE);
+    assertTrue(run(0, "--changed --corpus --seeds 1..1 --json").contains("\"seeds\":1,"));
+  }
+
+  @Test
   void nothingRunsWithoutAChangeOfSimulatedCode() throws IOException {
     changeFrom(SOURCE);
     assertTrue(run(0, "--changed").startsWith("nothing has changed since HEAD"));

@@ -72,8 +72,7 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_COUNT_RECENT_KEYS,
           MVCC_JOIN_LOOKUPS,
           SNAPSHOT_TRIM_BYTES,
-          TXN_PREFETCH_WAIT_BYTES,
-          SNAPSHOT_FETCH_QUEUE ->
+          TXN_PREFETCH_WAIT_BYTES ->
           300;
       // Too rare to be required of a campaign.
       case BACKUP_BACKLOG_BYTES, REPAIR_UNFILTERED_BYTES, PENDING_REQUESTS -> Integer.MAX_VALUE;

@@ -183,7 +183,11 @@ public enum Profile {
           .sometimes(SMALL_LOG, CHOSEN_KEYS)
           .anyData()
           .limits(Profile::withManySnapshots)
-          .knobs(Knob.EXPIRY_BATCH_KEYS, Knob.MVCC_GC_CHANGES, Knob.LOG_RETENTION_CHUNKS)
+          .knobs(
+              Knob.EXPIRY_BATCH_KEYS,
+              Knob.MVCC_GC_CHANGES,
+              Knob.LOG_RETENTION_CHUNKS,
+              Knob.SNAPSHOT_FETCH_QUEUE)
           .faults(CRASH_WRITING, POWER_LOSS, DISK_ERROR, DROP, DUPLICATE, REORDER, DEPOSE)
           .aimsAt("snapshot loaded", "snapshot fetched")
           .steps(SNAPSHOTTING, OFFERED, FETCHING, INSTALLED)),

@@ -64,6 +64,17 @@ public final class AuditFeature implements Feature, WorldObserver {
     }
   }
 
+  /** Audits the next flush, so that no drift of the fault phase escapes a long interval. */
+  @Override
+  public void recover() {
+    Arrays.fill(due, 0);
+  }
+
+  @Override
+  public void steady() {
+    Arrays.fill(due, 0);
+  }
+
   @Override
   public void flushed(SimNode node) {
     Subject subject = node.subject();

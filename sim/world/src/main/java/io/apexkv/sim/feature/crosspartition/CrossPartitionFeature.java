@@ -123,7 +123,8 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   public void settle() {
     Cluster cluster = context.plan().cluster();
     boolean mayReject =
-        cluster.lowers(Knob.TXN_COORDINATOR_BYTES) || cluster.lowers(Knob.READ_PLAN_BYTES);
+        cluster.lowers(Knob.TXN_COORDINATOR_BYTES)
+            || (cluster.lowers(Knob.READ_PLAN_BYTES) && cluster.hasFewChunks());
     if (isEnabled(world) && !world.exempts(Exemption.OVERLOADED_COORDINATOR, mayReject)) {
       new HotKeys(context, bank).run();
     }
