@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apexkv.admin.health.NodeView.LocalProcess;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,15 +98,15 @@ class NodeProcessTest {
     System.setProperty(NodeProcess.PROCFS, procfs);
     assumeTrue(procfs.equals("/proc") || Files.exists(Path.of("/bin/ps")), "there is no ps");
     NodeProcess process = startChild();
-    assertEquals(NodeProcess.State.RUNNING, process.state());
+    assertEquals(LocalProcess.State.RUNNING, process.state());
     assertTrue(process.signal(Signal.STOP));
-    awaitState(process, NodeProcess.State.PAUSED);
+    awaitState(process, LocalProcess.State.PAUSED);
     assertFalse(process.awaitEnd(Duration.ZERO));
     assertTrue(process.signal(Signal.CONT));
-    awaitState(process, NodeProcess.State.RUNNING);
+    awaitState(process, LocalProcess.State.RUNNING);
     assertTrue(process.signal(Signal.KILL));
     assertTrue(process.awaitEnd(Duration.ofSeconds(30)));
-    assertEquals(NodeProcess.State.GONE, process.state());
+    assertEquals(LocalProcess.State.GONE, process.state());
   }
 
   @Test
@@ -114,7 +115,7 @@ class NodeProcessTest {
   }
 
   /** The system pauses a process soon after the signal, not with it. */
-  private static void awaitState(NodeProcess process, NodeProcess.State state) {
+  private static void awaitState(NodeProcess process, LocalProcess.State state) {
     long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
     while (process.state() != state) {
       assertTrue(System.nanoTime() < end, () -> "still " + process.state());
@@ -126,7 +127,7 @@ class NodeProcessTest {
   @Test
   void aProcessWhoseFirstThreadHasEndedLivesUntilTheLastOneHas() {
     String stat = "Z 1 9 9 0 -1 4228108 1 0 0 0 5 2 0 0 20 0 %d 0 4711";
-    assertEquals(NodeProcess.State.RUNNING, NodeProcess.stateOf(stat.formatted(3).split(" ")));
-    assertEquals(NodeProcess.State.GONE, NodeProcess.stateOf(stat.formatted(1).split(" ")));
+    assertEquals(LocalProcess.State.RUNNING, NodeProcess.stateOf(stat.formatted(3).split(" ")));
+    assertEquals(LocalProcess.State.GONE, NodeProcess.stateOf(stat.formatted(1).split(" ")));
   }
 }
