@@ -77,6 +77,12 @@ class SearchFindingsTest {
             "// A snapshot that releases tables",
             "retryAtNanos != TimerQueue.NONE"),
         new Finding(
+            "snapshot-of-a-lost-server",
+            "sim.oracle.SnapshotImage",
+            "if (known != StateDigests.UNKNOWN",
+            "known != digests.known(group, index) && !digests.isSame(node, group, state,"
+                + " digests.known(group, index))"),
+        new Finding(
             "last-resort-snapshot-without-tables",
             "sim.oracle.SnapshotImage",
             "exemptions.accept(Exemption.MISSING_TABLE);",

@@ -138,7 +138,6 @@ class RunTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "snapshot-of-a-lost-server",
         "restore-after-downtime",
         "death-while-refounding",
         "death-after-refounding",
