@@ -9,6 +9,7 @@ import io.apexkv.kernel.store.DiskTier;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
 
 /**
@@ -41,6 +42,9 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
 
   /** The items that may come before the next {@link #mayChange}. */
   private int reservedItems;
+
+  /** The space also suffices for one WATCH mark, which changes with its key. */
+  private boolean hasSpaceForMark;
 
   private boolean isOverdrawn;
 
@@ -125,6 +129,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
   boolean mayChange() {
     boolean hasRoom = hasSessions && writer.roomBytes() >= longestItemBytes && !owesRows();
     reservedItems = hasRoom ? itemsPerChange() : 0;
+    hasSpaceForMark = hasRoom;
     return isSwept || hasRoom;
   }
 
@@ -196,11 +201,20 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
 
   @Override
   public void item(ByteBuffer buffer, int offset, int length) {
-    isOverdrawn |= reservedItems-- <= 0;
+    if (hasSpaceForMark && isMark(buffer, offset)) {
+      hasSpaceForMark = false;
+    } else {
+      isOverdrawn |= reservedItems-- <= 0;
+    }
     digest += Items.digest(buffer, offset);
     items++;
     itemBytes += length;
     writer.add(buffer, offset, length);
+  }
+
+  private static boolean isMark(ByteBuffer buffer, int item) {
+    return Items.valueLength(buffer, item) == 0
+        && HiddenKeys.isHidden(buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item));
   }
 
   @Override
