@@ -30,8 +30,10 @@ final class CommitRule {
    * so it must not apply what is only in memory.
    */
   static long toldTo(Replica follower, RaftLog log) {
-    boolean votes = votes(follower, log.configurations().at(log.commitIndex()));
-    return votes ? log.commitIndex() : Math.min(log.commitIndex(), log.durableIndex());
+    boolean mayKnow =
+        log.durableIndex() >= log.commitIndex()
+            || votes(follower, log.configurations().at(log.commitIndex()));
+    return mayKnow ? log.commitIndex() : log.durableIndex();
   }
 
   /** Whether a replica votes; a server that joined has no rows for the founders' configuration. */

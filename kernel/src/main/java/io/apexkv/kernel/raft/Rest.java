@@ -44,6 +44,7 @@ final class Rest {
   private final Leadership leadership;
   private final Activity activity;
   private final TimerQueue timers;
+  private final long electionTimeoutNanos;
 
   private State state = State.UNKNOWN;
 
@@ -53,6 +54,7 @@ final class Rest {
     this.leadership = leadership;
     this.activity = activity;
     timers = node.timers();
+    electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
   }
 
   /** A flush has visited the group. */
@@ -86,10 +88,13 @@ final class Rest {
     last.isRepeated = last.commit == commit && last.round == round;
     last.commit = commit;
     last.round = round;
-    long dueNanos = silenceEndsNanos(nowNanos);
     // A timer that fires too early is set again. So it may lag, if this row alone renews it.
     boolean mayLag =
         last.isRepeated && (!standing.isLeader() || group.replicas().isMajorityWith(from));
+    long dueNanos =
+        mayLag && standing.isLeader()
+            ? nowNanos + electionTimeoutNanos
+            : silenceEndsNanos(nowNanos);
     if (!mayLag || timers.deadlineNanos(activity.place()) - nowNanos < (dueNanos - nowNanos) / 2) {
       timers.set(activity.place(), dueNanos);
     }
