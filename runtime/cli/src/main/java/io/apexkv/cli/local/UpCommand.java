@@ -146,7 +146,9 @@ public final class UpCommand extends ApexCommand {
       EtcdReconciler etcd = etcdStart(files);
       etcd.validate(cluster);
       save(files, before, cluster, screen);
-      LocalTls.dialAsMember(cluster.address(cluster.ids().getFirst()));
+      if (!cluster.isSecure()) {
+        LocalTls.dialAsMember(cluster.address(cluster.ids().getFirst()));
+      }
       if (before != null && before.offeredLevel() < ClusterLevel.OLDEST) {
         screen.paragraph(
             "The saved --hold-level %d is too low for this version. The cluster rises to level %d, and can't be rolled back to a version before 0.3.0."
