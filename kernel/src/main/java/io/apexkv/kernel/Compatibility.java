@@ -15,7 +15,7 @@ public record Compatibility(int heldLevel) {
    * So a level with new kinds of entries must also raise the disk format's version, before it logs
    * the first one. {@link io.apexkv.kernel.wire.FeatureGate} lists what each level adds.
    */
-  public static final int PROGRAM_LEVEL = ClusterLevel.FOUR;
+  public static final int PROGRAM_LEVEL = ClusterLevel.FIVE;
 
   /** No cap on the cluster level. */
   public static final Compatibility DEFAULT = new Compatibility(Integer.MAX_VALUE);

@@ -27,7 +27,7 @@ class LevelComparisonTest {
 
   /** They choose or report a fixed level, so they may name one. */
   private static final Set<String> MAY_NAME_A_LEVEL =
-      Set.of("Compatibility", "Levels", "ServerFacts");
+      Set.of("Compatibility", "FeatureGate", "Levels", "LogEntry", "ServerFacts");
 
   /** Their levels are those of a tree. */
   private static final Set<String> TREES = Set.of("KeyPages", "LostKeys", "OrderedKeys");
@@ -59,7 +59,7 @@ class LevelComparisonTest {
       String name = file.getFileName().toString().replace(".java", "");
       found.addAll(violations(name, Files.readString(file)));
     }
-    assertEquals(List.of(), found, "name the feature, and ask map.allows(gate)");
+    assertEquals(List.of(), found, "name the feature, and ask maps.allows(gate)");
   }
 
   @ParameterizedTest

@@ -151,10 +151,21 @@ public final class Levels implements PeerReceiver {
     for (int i = 0; i < map.servers().size() && lowest > reached; i++) {
       ServerRow server = map.servers().get(i);
       if (server.id() != node && server.isAwaitedByUpgrade()) {
-        // A server that is down may be in the middle of a downgrade.
-        lowest = outbox.isUp(server.id()) ? Math.min(lowest, peerLevels.get(server.id())) : UNKNOWN;
+        lowest = Math.min(lowest, allowedBy(server.id(), map));
       }
     }
     return (int) Math.max(reached, lowest);
+  }
+
+  /**
+   * A server that is down may be in the middle of a downgrade. But no rolling upgrade precedes the
+   * first map, so that does not wait for a founder that has announced nothing.
+   */
+  private long allowedBy(int server, ClusterMap map) {
+    long announced = peerLevels.get(server);
+    if (map.incarnation() == 0) {
+      return announced == UNKNOWN ? offered : announced;
+    }
+    return outbox.isUp(server) ? announced : UNKNOWN;
   }
 }

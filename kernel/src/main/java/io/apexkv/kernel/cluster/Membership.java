@@ -68,6 +68,7 @@ public final class Membership {
 
   /** Gossip begins. */
   public void recovered(long nowNanos, long bootCounter) {
+    maps.directoryIsAt(wal.notes().level());
     hurryFirstMap(nowNanos);
     users.fence().restore(wal.notes().fenceIndex());
     users.recovered(

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.node;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knob;
@@ -13,6 +14,7 @@ import io.apexkv.kernel.raft.RoomLevel;
 import io.apexkv.kernel.raft.log.LogReads;
 import io.apexkv.kernel.raft.log.LogSink;
 import io.apexkv.kernel.replica.LogView;
+import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.wal.ReadHandler;
 import io.apexkv.kernel.store.wal.Wal;
 import java.nio.ByteBuffer;
@@ -66,9 +68,14 @@ final class LogAccess implements LogSink, LogReads, LogView {
     return wal.truncate(group, fromIndex);
   }
 
+  /** Entries of a new level wait until the superblock keeps older programs from reading them. */
   @Override
   public int entries(
       long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
+    if (wal.notes().durableLevel() < Compatibility.PROGRAM_LEVEL
+        && !wal.notes().riseTo(LogEntry.level(buffer, offset, count))) {
+      return 0;
+    }
     return wal.entries(group, firstIndex, count, buffer, offset, length);
   }
 

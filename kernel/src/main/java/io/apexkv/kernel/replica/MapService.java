@@ -26,6 +26,8 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +68,9 @@ public final class MapService {
 
   /** The version of a map that this node has also after a crash, without any other server. */
   private long keptVersion;
+
+  /** The level of this node's directory, which it knows before it has replayed the map. */
+  private int directoryLevel;
 
   /** Whether the last map has a newer format. Building on an earlier map would reuse ids. */
   private boolean isUnreadable;
@@ -118,6 +123,29 @@ public final class MapService {
   /** The superblock on disk says that the map of this version is committed. */
   public void kept(long keptNow) {
     keptVersion = keptNow;
+  }
+
+  /** Takes the level of the node's superblock. */
+  public void directoryIsAt(int level) {
+    directoryLevel = level;
+  }
+
+  /** Whether the cluster's level is known to have a feature. */
+  public boolean allows(FeatureGate gate) {
+    return map.allows(gate) || gate.isOpenAt(directoryLevel);
+  }
+
+  /**
+   * The error for a request that needs a feature; null if the cluster has it. A new cluster gets
+   * its level with its first map, so the request is repeated until then.
+   */
+  public @Nullable String refusal(FeatureGate gate) {
+    if (allows(gate)) {
+      return null;
+    }
+    return map.incarnation() == 0 || mayBeOutdated()
+        ? ErrorCause.MAP_LOADING.message()
+        : gate.refusal();
   }
 
   /** Whether the map is new enough to include this server. */

@@ -2,6 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
@@ -104,6 +105,16 @@ public final class LogEntry {
     z = (z ^ (z >>> 31) ^ (z >>> 62)) * 0x319642B2D24D8EC3L;
     z = (z ^ (z >>> 27) ^ (z >>> 54)) * 0x96DE1B173F119089L;
     return z ^ (z >>> 30) ^ (z >>> 60) ^ index;
+  }
+
+  /** The lowest level of a program that reads all of these whole entries correctly. */
+  public static int level(ByteBuffer entries, int offset, int count) {
+    for (int at = offset, left = count; left > 0; at += EntryCodec.bytes(entries, at), left--) {
+      if (EntryCodec.flags(entries, at) > EntryCodec.FLAGS_OF_LEVEL_4) {
+        return ClusterLevel.FIVE;
+      }
+    }
+    return ClusterLevel.OLDEST;
   }
 
   /** Writes the head of a command that belongs to no session. */

@@ -15,6 +15,9 @@ public final class ClusterLevel {
   /** The level of disk format 7. */
   public static final int FOUR = 4;
 
+  /** The level of disk format 8. */
+  public static final int FIVE = 5;
+
   /**
    * The lowest level at which this program runs, that of the previous release. A boot lifts an
    * older directory to it, and a node exchanges no data with a peer below it.

@@ -82,6 +82,9 @@ public final class EntryCodec {
   /** A flag of a JUMP: unfinished imports may have lost keys, and are dropped. */
   public static final int DROPS_IMPORTS = 16;
 
+  /** All flags that level 4 has. */
+  public static final int FLAGS_OF_LEVEL_4 = 31;
+
   private EntryCodec() {}
 
   /** Writes the header of an entry. */

@@ -18,6 +18,11 @@ public enum ErrorCause {
   DATA_LOST(
       "REFUSED: data is corrupt, and no reachable replica has an intact copy, in partition ",
       "; see 'apex status'"),
+  /** The detail names a {@link FeatureGate}. */
+  LEVEL_TOO_LOW(
+      "REFUSED: the cluster's level is too low: ",
+      "; upgrade all servers, and remove --hold-level"),
+  MAP_LOADING("BUSY: this node still reads the cluster's settings", "; try again"),
   USERS_LOADING("RECOVERING: this node still reads the cluster's users"),
   LEADERSHIP_LOST("NO_LEADER: leadership was lost", "; read again"),
   TOO_MANY_STEPS(

@@ -4,29 +4,19 @@ package io.apexkv.kernel.wire;
  * The features that need a level above {@link ClusterLevel#OLDEST}. Code asks for a feature by
  * name; only this table and the codecs compare level numbers. A gate goes one release after it
  * came, because a rolling upgrade starts from the previous release.
- *
- * <p>This program has no level beyond that release's, and so no gate.
  */
 public enum FeatureGate {
   ;
 
-  /** Whose level opens a gate on a node. The superblock follows the map, so tools ask the map. */
-  public enum Source {
-    /** The cluster map that the node has applied: all servers understand the feature. */
-    MAP,
-    /** The node's superblock, which has the level at boot, before the map is read. */
-    SUPERBLOCK,
-    /** The superblock once it is synced: older programs refuse the directory from then on. */
-    DURABLE_SUPERBLOCK
-  }
-
   private final int level;
-  private final Source source;
+  private final String refusal;
 
-  @SuppressWarnings("UnusedMethod") // between a release and the first feature of the next level
-  FeatureGate(int level, Source source) {
+  /**
+   * @param feature completes "... needs level 5"
+   */
+  FeatureGate(int level, String feature) {
     this.level = level;
-    this.source = source;
+    refusal = ErrorCause.LEVEL_TOO_LOW.message(feature + " needs level " + level);
   }
 
   /** Whether a cluster, directory or program at this level has the feature. */
@@ -34,7 +24,8 @@ public enum FeatureGate {
     return reached >= level;
   }
 
-  public Source source() {
-    return source;
+  /** The error for a request that needs the feature in a cluster below its level. */
+  public String refusal() {
+    return refusal;
   }
 }

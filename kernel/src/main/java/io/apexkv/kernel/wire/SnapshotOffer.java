@@ -111,7 +111,7 @@ public final class SnapshotOffer {
     long versionOffset = versionOffset(buffer, body, length, configuration);
     int level = level(buffer, body, length, configuration);
     return versionOffset >= 0
-        && level <= ClusterLevel.FOUR
+        && level <= ClusterLevel.FIVE
         && length == bytes(configuration, level)
         && configuration.index() <= index(buffer, body)
         && sequence(buffer, body) > 0

@@ -120,13 +120,13 @@ final class LiftTest {
   private static void assertServesOnlyWhenLifted(MiniServer server) {
     for (int slot = 0; slot < 2 && server.kernel.bootId() != 0; slot++) {
       Superblock copy = StoredCluster.superblock(server.files, slot);
-      assertEquals(ClusterLevel.OLDEST, copy == null ? -1 : copy.level(), "slot " + slot);
+      assertTrue(copy != null && copy.level() >= ClusterLevel.OLDEST, "slot " + slot);
     }
   }
 
   private static boolean hasSavedMap(MiniServer server) {
     Kernel kernel = server.kernel;
-    return kernel.map().level() == ClusterLevel.OLDEST
+    return kernel.map().level() >= ClusterLevel.OLDEST
         && kernel.map().incarnation() != 0
         && StrangerTest.superblock(server).mapCommitIndex() >= kernel.mapVersion();
   }

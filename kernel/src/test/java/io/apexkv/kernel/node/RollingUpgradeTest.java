@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,10 +16,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Whole kernels, whose programs are exchanged one by one. */
 final class RollingUpgradeTest {
 
-  private static final int THIS = Compatibility.PROGRAM_LEVEL;
+  private static final int THIS = ClusterLevel.OLDEST;
   private static final int NEXT = THIS + 1;
 
-  private MiniCluster cluster = new MiniCluster(3, 2);
+  private MiniCluster cluster = released(3, 2);
+
+  /** A cluster that the previous release has founded. */
+  static MiniCluster released(int size, int groups) {
+    MiniCluster founded = new MiniCluster(size, groups);
+    for (MiniServer server : founded.servers) {
+      server.level = THIS;
+      founded.restart(server);
+    }
+    founded.run(1_000);
+    return founded;
+  }
 
   private void start(int node, int level) {
     cluster.server(node).level = level;
@@ -51,9 +63,22 @@ final class RollingUpgradeTest {
   }
 
   @Test
-  void aNewClusterHasTheLevelOfThisProgramFromItsFirstBoot() {
-    assertLevel(THIS);
-    assertEquals(THIS, StrangerTest.superblock(cluster.server(1)).level());
+  void aNewClusterGetsTheLevelOfThisProgramWithoutAMissingFounder() {
+    cluster = new MiniCluster(3, 2);
+    cluster.kill(cluster.server(3));
+    cluster.run(2_000);
+    assertEquals(Compatibility.PROGRAM_LEVEL, cluster.server(1).kernel.map().level());
+    assertEquals(Compatibility.PROGRAM_LEVEL, StrangerTest.superblock(cluster.server(1)).level());
+  }
+
+  @Test
+  void theDirectoryKeepsTheOlderFormatUntilTheLevelRises() {
+    cluster.server(2).compatibility = new Compatibility(THIS);
+    upgradeAll();
+    assertEquals(7, StrangerTest.superblock(cluster.server(1)).version());
+    cluster.server(2).compatibility = Compatibility.DEFAULT;
+    start(2, NEXT);
+    assertEquals(8, StrangerTest.superblock(cluster.server(1)).version());
   }
 
   @Test
@@ -140,7 +165,7 @@ final class RollingUpgradeTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 4})
   void anUnchangedClusterBalancesItsLeadersAndKeepsItsMap(int size) {
-    cluster = new MiniCluster(size, size);
+    cluster = released(size, size);
     upgradeAll();
     cluster.kill(cluster.server(3));
     cluster.run(2_000);
@@ -152,7 +177,7 @@ final class RollingUpgradeTest {
 
   @Test
   void aHigherLevelAloneMovesNoLeaderOfASinglePartition() {
-    cluster = new MiniCluster(3, 1);
+    cluster = released(3, 1);
     upgradeAll();
     MiniServer target = cluster.server(3); // the map prefers server 2 for group 1
     MiniServer first = cluster.elect(1);
@@ -169,7 +194,7 @@ final class RollingUpgradeTest {
 
   @Test
   void aSingleServerRisesByItself() {
-    cluster = new MiniCluster(1, 1);
+    cluster = released(1, 1);
     start(1, NEXT);
     assertLevel(NEXT);
   }

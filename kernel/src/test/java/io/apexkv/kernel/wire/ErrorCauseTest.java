@@ -42,6 +42,10 @@ class ErrorCauseTest {
           case DATA_LOST -> // since version 0.2.0
               "REFUSED: data is corrupt, and no reachable replica has an intact copy, in partition"
                   + " *; see 'apex status'";
+          case LEVEL_TOO_LOW -> // since version 0.4.0
+              "REFUSED: the cluster's level is too low: *; upgrade all servers, and remove"
+                  + " --hold-level";
+          case MAP_LOADING -> "BUSY: this node still reads the cluster's settings; try again";
           case USERS_LOADING -> "RECOVERING: this node still reads the cluster's users";
           case LEADERSHIP_LOST -> "NO_LEADER: leadership was lost; read again";
           case TOO_MANY_STEPS ->

@@ -126,6 +126,9 @@ public record Superblock(
   /** A flag: the same for level 4. Implies {@link #AT_LEVEL_3}. */
   private static final int AT_LEVEL_4 = 32_768;
 
+  /** A flag among the parts: the same for level 5. Implies {@link #AT_LEVEL_4}. */
+  private static final int AT_LEVEL_5 = 262_144;
+
   /** A flag: the last boot has kept the directory's bits in its id. A release clears it. */
   static final int KEEPS_BITS = 32;
 
@@ -151,6 +154,8 @@ public record Superblock(
   static final int ACCESS_OPEN = 131_072;
 
   private static final int ACCESS = ACCESS_RESTRICTED | ACCESS_OPEN;
+
+  private static final int AMONG_PARTS = ACCESS | AT_LEVEL_5;
 
   /** A flag: a restore has written a snapshot of group 0 with that table. */
   private static final int RESTORED_USERS = 16_384;
@@ -181,8 +186,11 @@ public record Superblock(
   /** The version from level 3 on. */
   public static final int VERSION_AT_LEVEL_3 = 6;
 
-  /** The version from level 4 on, and the newest that this program reads. */
+  /** The version from level 4 on. */
   public static final int VERSION_AT_LEVEL_4 = 7;
+
+  /** The version from level 5 on, and the newest that this program reads. */
+  public static final int NEWEST_VERSION = 8;
 
   /** Magic number, version and length: what a copy has in every version. */
   static final int VERSIONED_BYTES = 12;
@@ -264,7 +272,7 @@ public record Superblock(
   /** The highest cluster level whose formats the files may hold. Level 1 has none of its own. */
   public int level() {
     if (has(AT_LEVEL_4)) {
-      return ClusterLevel.FOUR;
+      return has(AT_LEVEL_5) ? ClusterLevel.FIVE : ClusterLevel.FOUR;
     }
     return has(AT_LEVEL_3) ? ClusterLevel.THREE : has(AT_LEVEL_2) ? ClusterLevel.TWO : 0;
   }
@@ -284,13 +292,14 @@ public record Superblock(
     return with(
         AT_LEVEL_2
             | (level >= ClusterLevel.THREE ? AT_LEVEL_3 : 0)
-            | (level >= ClusterLevel.FOUR ? AT_LEVEL_4 : 0));
+            | (level >= ClusterLevel.FOUR ? AT_LEVEL_4 : 0)
+            | (level >= ClusterLevel.FIVE ? AT_LEVEL_5 : 0));
   }
 
   /** The lowest version of the format that has all of this content. */
   public int version() {
     if (has(AT_LEVEL_4)) {
-      return VERSION_AT_LEVEL_4;
+      return has(AT_LEVEL_5) ? NEWEST_VERSION : VERSION_AT_LEVEL_4;
     }
     if (has(AT_LEVEL_2)) {
       return has(AT_LEVEL_3) ? VERSION_AT_LEVEL_3 : VERSION_AT_LEVEL_2;
@@ -382,7 +391,7 @@ public record Superblock(
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
     int restored = RESTORED | RESTORED_KEYSPACES | RESTORED_USERS;
-    int levels = AT_LEVEL_2 | AT_LEVEL_3 | AT_LEVEL_4;
+    int levels = AT_LEVEL_2 | AT_LEVEL_3 | AT_LEVEL_4 | AT_LEVEL_5;
     int users = HAS_USERS | ACCESS;
     int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | levels | users | restored;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
@@ -493,7 +502,7 @@ public record Superblock(
             | (endedDoubts.length > 0 ? HAS_ENDED_DOUBTS : 0)
             | (hasRestrictionIndex ? HAS_RESTRICTION_INDEX : 0)
             | (hasFenceIndex ? HAS_FENCE_INDEX : 0)
-            | (flags & ACCESS));
+            | (flags & AMONG_PARTS));
     payload.putLong(mapCommitIndex);
     for (Voter voter : voters) {
       payload.putLong(
@@ -594,7 +603,7 @@ public record Superblock(
         cluster,
         buffer.getLong(offset + 40),
         buffer.getLong(offset + 48),
-        (buffer.getShort(offset + 6) & 0xFFFF) | (buffer.getInt(offset + 92) & ACCESS),
+        (buffer.getShort(offset + 6) & 0xFFFF) | (buffer.getInt(offset + 92) & AMONG_PARTS),
         buffer.getInt(offset + 56),
         buffer.getInt(offset + 60),
         new LogFiles(buffer.getLong(offset + 64), segments, files),

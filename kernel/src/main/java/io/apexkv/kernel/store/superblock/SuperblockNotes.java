@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.superblock;
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.store.io.Sectors;
-import io.apexkv.kernel.wire.FeatureGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -199,8 +198,8 @@ public final class SuperblockNotes {
   }
 
   /**
-   * A map or a snapshot of this level has come: older programs must not read this directory any
-   * more.
+   * A map, an entry or a snapshot of this level has come: older programs must not read this
+   * directory any more.
    *
    * @return whether the disk says so already; only then may other files hold data of that level
    */
@@ -219,12 +218,6 @@ public final class SuperblockNotes {
   /** The highest level whose formats may be written: older programs refuse the directory. */
   public int durableLevel() {
     return store.durableLevel();
-  }
-
-  /** Whether the directory's level has a feature; durably, if its gate requires that. */
-  public boolean allows(FeatureGate gate) {
-    return gate.isOpenAt(
-        gate.source() == FeatureGate.Source.DURABLE_SUPERBLOCK ? durableLevel() : level());
   }
 
   /** The rows of the groups, for their clocks. */

@@ -95,7 +95,7 @@ public record SuperblockSlot(
         zerosAt >= 0
             && zerosAt % Superblock.SLOT_BYTES < (begins ? copyBytes : Sectors.SECTOR_BYTES);
     int version = buffer.getShort(offset + 4) & 0xFFFF;
-    if (whole && (version < Superblock.VERSION || version > Superblock.VERSION_AT_LEVEL_4)) {
+    if (whole && (version < Superblock.VERSION || version > Superblock.NEWEST_VERSION)) {
       return new SuperblockSlot(
           null, version, damagedAt, zerosAt, highestSequence, mayHideCopy, mayBeErased);
     }

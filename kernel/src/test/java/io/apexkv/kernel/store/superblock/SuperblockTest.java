@@ -194,11 +194,11 @@ class SuperblockTest {
   @Test
   void aLaterVersionIsNamed() {
     ByteBuffer slot = ByteBuffer.wrap(encode(BLOCK, new byte[0]));
-    slot.putShort(4, (short) 8);
+    slot.putShort(4, (short) 9);
     Sectors.ofSuperblock().stamp(Superblock.FILE, 0, slot, 0, 4096, 8);
     SuperblockSlot decoded = decode(slot.array());
     assertNull(decoded.copy());
-    assertEquals(8, decoded.otherVersion());
+    assertEquals(9, decoded.otherVersion());
   }
 
   @Test

@@ -19,7 +19,7 @@ public final class UnsupportedDiskFormat {
                 + " data directories to 'apex migrate FILE DIR...'. See docs/guides/upgrading.md.")
         : new StartRefused(
             "'%s' has disk format version %d, but this program reads versions %d to %d."
-                .formatted(directory, version, Superblock.VERSION, Superblock.VERSION_AT_LEVEL_4),
+                .formatted(directory, version, Superblock.VERSION, Superblock.NEWEST_VERSION),
             "Run the version of ApexKV that wrote it.");
   }
 }

@@ -260,7 +260,8 @@ final class FaultPlanner {
       for (int i = 0; i < times.length; i++) {
         long at = times[i] * 3 / 4;
         long until = at + span(5 * MILLI, 2 * electionNanos);
-        int level = i < times.length - 1 || founder == holder ? held : Program.NEXT.allowedLevel();
+        int level =
+            i < times.length - 1 || founder == holder ? held : Program.CURRENT.allowedLevel();
         faults.add(new Fault(FaultKind.UPGRADE, at, until, node, 0, 0, level));
       }
     }

@@ -1,15 +1,16 @@
 package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.wire.ClusterLevel;
 
-/** What a node runs during a rolling upgrade. The next level has no formats of its own. */
+/** What a node runs during a rolling upgrade. */
 public enum Program {
-  /** This release. All nodes run it, unless the plan has an upgrade. */
-  CURRENT(Compatibility.PROGRAM_LEVEL, Compatibility.DEFAULT),
-  /** A program of the next level that holds the cluster at the current level. */
-  HELD(Compatibility.PROGRAM_LEVEL + 1, new Compatibility(Compatibility.PROGRAM_LEVEL)),
-  /** A program of the next level that lets the cluster rise. */
-  NEXT(Compatibility.PROGRAM_LEVEL + 1, Compatibility.DEFAULT);
+  /** The previous release: this kernel, with all gates closed. */
+  RELEASED(ClusterLevel.OLDEST, Compatibility.DEFAULT),
+  /** This version, which holds the cluster at the level of that release. */
+  HELD(Compatibility.PROGRAM_LEVEL, new Compatibility(ClusterLevel.OLDEST)),
+  /** This version. All nodes run it, unless the plan has an upgrade. */
+  CURRENT(Compatibility.PROGRAM_LEVEL, Compatibility.DEFAULT);
 
   private final int level;
 
@@ -36,13 +37,13 @@ public enum Program {
 
   /**
    * The program after an {@link FaultKind#UPGRADE}. While the level is held, the fault upgrades a
-   * current program, and rolls a held one back. After {@link #NEXT} there is no way back, since the
-   * level may have risen.
+   * released program, and rolls a held one back. After {@link #CURRENT} there is no way back, since
+   * the level may have risen.
    */
   public Program after(Fault upgrade) {
-    if (this == NEXT || upgrade.magnitude() == NEXT.allowedLevel()) {
-      return NEXT;
+    if (this == CURRENT || upgrade.magnitude() == CURRENT.allowedLevel()) {
+      return CURRENT;
     }
-    return this == CURRENT ? HELD : CURRENT;
+    return this == RELEASED ? HELD : RELEASED;
   }
 }

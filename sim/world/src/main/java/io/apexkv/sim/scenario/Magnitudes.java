@@ -50,7 +50,7 @@ record Magnitudes(int least, int most, String unit) {
       case UPGRADE ->
           new Magnitudes(
               Program.HELD.allowedLevel(),
-              Program.NEXT.allowedLevel(),
+              Program.CURRENT.allowedLevel(),
               "the highest level that the new process allows");
       case UNEVEN_MEMORY, TRANSFER, DAMAGE, GROUP_CUT, ALTER -> NONE;
       case RESTORE, LEAVE, DESTROY, REPLACE, WIPE, REFOUND -> NONE;

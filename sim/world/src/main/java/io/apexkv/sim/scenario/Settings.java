@@ -8,6 +8,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.ReadLeaseMode;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.client.Values;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.plan.Arrival;
@@ -79,7 +80,7 @@ final class Settings {
   static {
     long level = Compatibility.PROGRAM_LEVEL;
     String expected = level + ": the simulator runs no other level, so remove this line";
-    add("level", ValueFormats.wide(level, level, expected), level, _ -> level);
+    add("level", ValueFormats.wide(ClusterLevel.OLDEST, level, expected), level, _ -> level);
   }
 
   private static final Setting<MemtableFlushPolicy.Mode> SPILLS =

@@ -86,8 +86,9 @@ public final class FaultDirector {
   void schedule() {
     for (int id = 1; id <= world.size(); id++) {
       SimNode node = world.node(id);
-      if (node.isSpare() && Needs.any(FaultKind.UPGRADE).test(plan)) {
-        node.program = Program.NEXT; // the level may have risen when it joins
+      // The level may have risen when a spare server joins.
+      if (!node.isSpare() && Needs.any(FaultKind.UPGRADE).test(plan)) {
+        node.program = Program.RELEASED;
       }
       agenda.at(world.luck().below(5 * MILLI, Purpose.PLAN, -3, id, 0), node::boot);
     }

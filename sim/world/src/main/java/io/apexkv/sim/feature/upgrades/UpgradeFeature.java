@@ -1,11 +1,11 @@
 package io.apexkv.sim.feature.upgrades;
 
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.RunContext;
@@ -64,10 +64,10 @@ public final class UpgradeFeature implements Feature, WorldObserver {
 
   @Override
   public void booted(SimNode node) {
-    if (upgraded.get(node.id()) && node.program() == Program.CURRENT) {
+    if (upgraded.get(node.id()) && node.program() == Program.RELEASED) {
       world.mark(ROLLED_BACK);
     }
-    upgraded.set(node.id(), node.program() != Program.CURRENT);
+    upgraded.set(node.id(), node.program() != Program.RELEASED);
   }
 
   @Override
@@ -108,7 +108,7 @@ public final class UpgradeFeature implements Feature, WorldObserver {
   }
 
   private boolean isAtOldLevel() {
-    return world.newestMap().level() <= Compatibility.PROGRAM_LEVEL;
+    return world.newestMap().level() <= ClusterLevel.OLDEST;
   }
 
   /** The servers that hold the level, or run the older program. A lost server holds nothing. */
@@ -117,7 +117,7 @@ public final class UpgradeFeature implements Feature, WorldObserver {
     return map.servers().stream()
         .filter(server -> server.state() != ServerRow.State.LOST)
         .map(ServerRow::id)
-        .filter(id -> world.node(id).program() != Program.NEXT)
+        .filter(id -> world.node(id).program() != Program.CURRENT)
         .toList();
   }
 }
