@@ -443,8 +443,10 @@ public final class KeyRequests implements CommandHandler {
 
   /** The error for a transaction with keys of several partitions; null if it may run. */
   private @Nullable String crossPartitionProblem(Clauses clauses) {
-    if (clauses.count() > Clauses.MOST
-        && !(clauses.isReadOnly() && maps.map().policy().crossPartitionTransactions())) {
+    if (clauses.isReadOnly()) {
+      return null; // the cluster's setting is about writes
+    }
+    if (clauses.count() > Clauses.MOST) {
       return clauses.groupsProblem(placement);
     }
     if (!maps.map().policy().crossPartitionTransactions()) {

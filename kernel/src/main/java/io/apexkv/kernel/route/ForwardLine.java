@@ -47,14 +47,15 @@ final class ForwardLine {
   /** It has handed over, and its last answers are still on their way. */
   boolean awaitsOldLeader;
 
-  /** Whether each connection has its own stream. Changes only while nothing is in flight. */
-  private boolean usesStreams;
+  /** With its own stream, a connection that waits for a locked or held key delays no other. */
+  private final boolean usesStreams;
 
   private final ArrayDeque<ForwardedRequest> sent = new ArrayDeque<>();
   private final ArrayDeque<ForwardedRequest> waiting = new ArrayDeque<>();
 
-  ForwardLine(long group) {
+  ForwardLine(long group, boolean usesStreams) {
     this.group = group;
+    this.usesStreams = usesStreams;
   }
 
   boolean isEmpty() {
@@ -71,15 +72,7 @@ final class ForwardLine {
     return false;
   }
 
-  /** The stream for the request that is sent next. */
-  int nextStream(Request request, boolean mayUseStreams) {
-    if (sent.isEmpty()) {
-      usesStreams = mayUseStreams;
-    }
-    return streamOf(request);
-  }
-
-  private int streamOf(Request request) {
+  int streamOf(Request request) {
     return usesStreams ? (int) request.origin : 0;
   }
 

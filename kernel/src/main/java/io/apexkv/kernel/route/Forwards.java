@@ -42,6 +42,7 @@ public final class Forwards implements RequestRerouter {
   private final KeptFrames kept;
   private final long patienceNanos;
   private final int windowBytes;
+  private final boolean usesStreams;
 
   /** By group: a line for each that had a request to forward. */
   private final LongMap<ForwardLine> lines = new LongMap<>();
@@ -67,8 +68,6 @@ public final class Forwards implements RequestRerouter {
   /** Whether requests that waited are being served here. */
   private boolean serving;
 
-  private boolean mayUseStreams;
-
   public Forwards(
       Config config,
       KernelClock clock,
@@ -89,11 +88,7 @@ public final class Forwards implements RequestRerouter {
     this.answers = answers;
     patienceNanos = config.timing().patienceNanos();
     windowBytes = config.memory().chunkBytes() / 2;
-  }
-
-  /** With streams, a connection that waits for a locked key at the leader delays no other. */
-  void allowStreams(boolean isAllowed) {
-    mayUseStreams = isAllowed;
+    usesStreams = config.placement().partitions() > 1;
   }
 
   /** Takes over a request: it is sent now, or waits for a leader. */
@@ -179,7 +174,7 @@ public final class Forwards implements RequestRerouter {
   private ForwardLine line(long group) {
     ForwardLine line = lines.get(group);
     if (line == null) {
-      line = new ForwardLine(group);
+      line = new ForwardLine(group, usesStreams);
       lines.put(group, line);
     }
     return line;
@@ -326,7 +321,7 @@ public final class Forwards implements RequestRerouter {
   /** Sends a request to the leader if there is room on the way to it. */
   private boolean send(
       ForwardLine line, ForwardedRequest forward, ByteBuffer frame, int offset, int length) {
-    int stream = line.nextStream(forward.request, mayUseStreams);
+    int stream = line.streamOf(forward.request);
     if (!link.forward(line.leader, link.nextNumber(), stream, line.term, frame, offset, length)) {
       return false;
     }

@@ -104,7 +104,6 @@ public final class Routes {
       if (group.raft().leadsUpToDate() && (held.isReleasing() || !forwards.isWaiting(number))) {
         return inTurn(request, group, needsRoom, frame, offset, length);
       }
-      forwards.allowStreams(maps.map().policy().crossPartitionTransactions());
       return forwards.add(request, number, read, frame, offset, length);
     } else if (life.state() == NodeState.RECOVERING) {
       answers.error(request, life.refusal());

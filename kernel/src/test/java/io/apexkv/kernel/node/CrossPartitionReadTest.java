@@ -132,6 +132,18 @@ final class CrossPartitionReadTest {
   }
 
   @Test
+  void needsNoSetting() {
+    MiniCluster plain = new MiniCluster(3, 3);
+    plain.electAll();
+    MiniClient client = new MiniOperator(plain).client(1);
+    client.write(keys("$2"), "a");
+    MiniTransaction.send(client, keys("GET $1; GET $2"));
+    assertEquals("THEN absent a", MiniTransaction.answer(client));
+    MiniTransaction.send(client, keys("GET $1; DEL $2"));
+    assertBegins("REFUSED", MiniTransaction.answer(client));
+  }
+
+  @Test
   void readersNeedNoDiskAndDoNotWaitForEachOther() {
     run("PUT $1 a");
     run("GRANT $2 leased #90000");

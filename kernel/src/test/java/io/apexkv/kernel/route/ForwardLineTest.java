@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** What may be sent again when a leader is lost. */
 final class ForwardLineTest {
 
-  private final ForwardLine line = new ForwardLine(1);
+  private final ForwardLine line = new ForwardLine(1, /* usesStreams= */ false);
   private final LongMap<ForwardedRequest> underWay = new LongMap<>();
   private final ArrayDeque<ForwardedRequest> lost = new ArrayDeque<>();
   private int count;
