@@ -8,7 +8,6 @@ data-dir: /var/lib/apexkv/data
 memory: 2g
 bootstrap: true
 groups: 16
-cross-partition-transactions: true  # permanent
 
 nodes:
   1:

@@ -13,5 +13,11 @@ public enum AdminOrder {
    * This node's wall clock may be wrong: it says in elections that no time has passed while it was
    * down. The order must come before the log is read, so directly after the boot.
    */
-  SKIP_DOWNTIME
+  SKIP_DOWNTIME,
+
+  /**
+   * The cluster is new: if this node writes its first map, that map allows cross-partition
+   * transactions. The order must come directly after the boot.
+   */
+  FOUND_WITH_TRANSACTIONS
 }

@@ -1,8 +1,6 @@
 package io.apexkv.maelstrom;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -39,13 +37,6 @@ final class Command {
     byte[] present = {(byte) (expected == null ? 0 : 1)};
     byte[] wanted = expected == null ? new byte[0] : string(expected);
     return frame(sequence, ClientCommand.CAS, string(key), present, wanted, string(value));
-  }
-
-  static ByteBuffer changeMap(MapChange change) {
-    ByteBuffer encoded = MapCodec.encode(change);
-    byte[] payload = new byte[encoded.capacity()];
-    encoded.get(0, payload);
-    return frame(0, ClientCommand.CHANGE_MAP, payload);
   }
 
   /** A transaction without comparisons. */

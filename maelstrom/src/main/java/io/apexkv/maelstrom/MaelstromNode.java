@@ -138,11 +138,6 @@ final class MaelstromNode {
       fail(message, ErrorCode.NOT_SUPPORTED, "this node knows init, read, write, cas and txn");
     } else if (server == null) {
       fail(message, ErrorCode.TEMPORARILY_UNAVAILABLE, "no init message has come yet");
-    } else if (!server.isReady()) {
-      fail(
-          message,
-          ErrorCode.TEMPORARILY_UNAVAILABLE,
-          "cross-partition transactions are not enabled yet");
     } else {
       server.fromClient(message, now);
     }

@@ -34,17 +34,12 @@ final class OpenRequests {
    */
   void request(Message request, Inputs kernel, long nowNanos) throws MalformedException {
     Exchange exchange = Exchange.of(request);
-    long connection = newConnection();
+    long connection = ++lastConnection;
     pending.put(connection, new Pending(request, exchange));
     kernel.connectionOpened(nowNanos, connection);
     for (ByteBuffer frame : exchange.first()) {
       kernel.request(nowNanos, connection, frame, 0, frame.remaining());
     }
-  }
-
-  /** An unused connection id. Answers are dropped unless a client's request has that id. */
-  long newConnection() {
-    return ++lastConnection;
   }
 
   /** Effect: an answer of the kernel. */

@@ -1,5 +1,6 @@
 package io.apexkv.maelstrom;
 
+import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
@@ -55,7 +56,6 @@ final class Server extends DiskHost implements Closeable {
   private final DataDirectory directory;
   private final OrderedLinks peers;
   private final OpenRequests clients = new OpenRequests();
-  private final TransactionSetup setup;
   private final Clock clock;
   private final Log log;
   private boolean halted;
@@ -103,6 +103,7 @@ final class Server extends DiskHost implements Closeable {
     log.say("node " + config.node() + " of " + config.members().size() + ", " + directory.path());
     Server server = new Server(config, directory, disk, clock, log);
     server.kernel.booted(nowNanos, clock.wallMillis());
+    server.kernel.admin(nowNanos, AdminOrder.FOUND_WITH_TRANSACTIONS);
     return server;
   }
 
@@ -113,14 +114,12 @@ final class Server extends DiskHost implements Closeable {
     this.directory = directory;
     this.peers = new OrderedLinks(config, config.timing().electionTimeoutNanos() / 2, log);
     this.kernel = new Kernel(config, new SecureRandom().nextLong(), this, EngineFactory.MEMORY);
-    this.setup = new TransactionSetup(config, kernel, clients.newConnection());
   }
 
   /** Begins a batch. */
   void begin(long nowNanos) {
     kernel.time(nowNanos, clock.wallMillis());
     clients.goOn(kernel, nowNanos);
-    setup.tick(nowNanos);
   }
 
   /** Takes a message of another node. */
@@ -155,10 +154,6 @@ final class Server extends DiskHost implements Closeable {
     } else {
       directory.close();
     }
-  }
-
-  boolean isReady() {
-    return setup.isDone();
   }
 
   boolean isPeer(String name) {

@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -26,7 +25,6 @@ public final class ContentionBenchmark {
   private static final int NODES = 3;
   private static final Placement PLACEMENT = Placement.dealt(4);
   private static final long MEMORY_BYTES = 1L << 30;
-  private static final int READERS = 64;
   private static final int SHARED_CONNECTIONS = 64;
   private static final int OVERLOAD = 10;
 
@@ -65,11 +63,7 @@ public final class ContentionBenchmark {
     List<Figure> figures = new ArrayList<>();
     try (BenchmarkCluster cluster = start(dataDir, progress)) {
       List<String> addresses = cluster.nodes().addresses();
-      CrossPartitionBenchmark.enableTransactions(addresses);
       ContentionBenchmark on = new ContentionBenchmark(cluster, progress);
-      try (BenchmarkCluster control = start(dataDir, progress)) { // the setting is permanent
-        figures.add(reads(on.mget(), new ContentionBenchmark(control, progress).mget(), rounds));
-      }
       figures.add(overload("plain writes", on.pipelined("writes", cluster.target()), 256, rounds));
       figures.add(overload("hot transactions", on.hotTransactions(), 4, rounds));
       figures.add(overload("one lock", on::lock, 1, rounds));
@@ -84,17 +78,6 @@ public final class ContentionBenchmark {
 
   static BenchmarkCluster start(Path dataDir, Consumer<String> progress) throws IOException {
     return new BenchmarkCluster(dataDir, NODES, PLACEMENT.partitions(), MEMORY_BYTES, progress);
-  }
-
-  private static Figure reads(Workload atomic, Workload off, int rounds) throws IOException {
-    for (Workload each : List.of(atomic, off, atomic, off)) {
-      each.run(READERS, WARM_UP);
-    }
-    return Figure.Pair.alternate(
-            rounds,
-            () -> atomic.run(READERS, ROUND).requireClean().perSecond(),
-            () -> off.run(READERS, ROUND).requireClean().perSecond())
-        .atLeast(0.4, "atomic MGET, " + READERS + " clients", "setting off", "/s");
   }
 
   /** Finds the clients that give the peak rate, and compares ten times as many with them. */
@@ -139,19 +122,6 @@ public final class ContentionBenchmark {
     List<String> addresses = cluster.nodes().addresses();
     BenchRun.prepareKeyspace(addresses, ApexTarget.KEYSPACE);
     return pipelined("quorum", ApexTarget.await(addresses, null, LoadProtocol.QUORUM, null));
-  }
-
-  /** Reads the same 16 keys, four of each partition. */
-  Workload mget() {
-    String value = "v".repeat(100);
-    List<String> command = new ArrayList<>(List.of("MGET"));
-    try (ApexClient client = cluster.connect()) {
-      for (int i = 0; i < 16; i++) {
-        command.add(key("read:", i));
-        client.put(command.getLast(), value);
-      }
-    }
-    return redis("MGET", List.of(command), RedisCommands.array(Collections.nCopies(16, value)));
   }
 
   /** Writes three of eight keys, each of another partition, in every combination and order. */

@@ -1,13 +1,10 @@
 package io.apexkv.bench;
 
-import io.apexkv.admin.MapClient;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
-import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.Placement;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,7 +29,6 @@ public final class CrossPartitionBenchmark {
     try (BenchmarkCluster cluster =
             new BenchmarkCluster(dataDir, NODES, PLACEMENT.partitions(), MEMORY_BYTES, progress);
         HotKeyClients hot = new HotKeyClients(cluster.nodes().addresses(), PLACEMENT)) {
-      enableTransactions(cluster.nodes().addresses());
       cluster.fill(ROUND);
       PlannedLeaders.require(cluster.nodes().addresses()); // so that the steps cross the network
       rate(cluster, FIRST_WARM_UP, true);
@@ -52,14 +48,6 @@ public final class CrossPartitionBenchmark {
               .atLeast(0.2, "two partitions", "one partition", "/s"));
       figures.addAll(hot.figures());
       return figures;
-    }
-  }
-
-  static void enableTransactions(List<String> addresses) {
-    for (String address : addresses) {
-      MapClient node = new MapClient(List.of(address), Duration.ofMinutes(1));
-      node.change(new MapChange.EnableCrossPartitionTransactions());
-      node.await("enable transactions", map -> map.policy().crossPartitionTransactions());
     }
   }
 

@@ -144,7 +144,7 @@ public final class MapKeeper implements PeerReceiver {
   void raiseLevel(int level) {
     if (maps.isIdleLeader()) {
       ClusterMap risen = maps.map().withLevel(level);
-      maps.write(risen.incarnation() == 0 ? maps.renewed(risen) : risen);
+      maps.write(risen.incarnation() == 0 ? maps.founded(risen) : risen);
     }
   }
 

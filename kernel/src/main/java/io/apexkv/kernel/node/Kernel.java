@@ -300,6 +300,7 @@ public final class Kernel implements Inputs {
         groups.onStopping(nowNanos);
       }
       case SKIP_DOWNTIME -> clocks.skipDowntime();
+      case FOUND_WITH_TRANSACTIONS -> replicas.maps.foundWithTransactions();
     }
   }
 

@@ -84,6 +84,7 @@ public final class MapService {
   /** The map from which that one was computed, for {@link #audit}. */
   private ClusterMap writtenFrom = ClusterMap.UNKNOWN;
 
+  private boolean foundsWithTransactions;
   private long writtenIndex;
   private long writtenTerm;
 
@@ -220,7 +221,13 @@ public final class MapService {
 
   /** Whether this node has a reason to expect a newer map. */
   public boolean mayBeOutdated() {
-    return !life.isRecovered() || !knowsThisServer() || isReplaying() || isBehind();
+    boolean awaitsFirst = foundsWithTransactions && map.incarnation() == 0;
+    return !life.isRecovered() || !knowsThisServer() || isReplaying() || isBehind() || awaitsFirst;
+  }
+
+  /** See {@link io.apexkv.kernel.AdminOrder#FOUND_WITH_TRANSACTIONS}. */
+  public void foundWithTransactions() {
+    foundsWithTransactions = true;
   }
 
   /** Reads the map again, if entries were applied or a snapshot was loaded. */
@@ -332,6 +339,12 @@ public final class MapService {
       wrote(leader, next);
     }
     return null;
+  }
+
+  /** The first map with an identity. */
+  public ClusterMap founded(ClusterMap next) {
+    return renewed(
+        foundsWithTransactions ? next.with(next.policy().withCrossPartitionTransactions()) : next);
   }
 
   /** A map with a new incarnation. */

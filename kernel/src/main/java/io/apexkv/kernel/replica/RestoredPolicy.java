@@ -24,7 +24,7 @@ public record RestoredPolicy(Policy policy, long version) {
   /** In place of a number of copies: as many as in a new cluster with these founders. */
   public static final int DEFAULT_COPIES = 0;
 
-  /** The policy of a new cluster, which needs no item. */
+  /** The policy of the founders' implied map, which needs no item. */
   public static final Policy DEFAULT = new Policy(DEFAULT_COPIES, Policy.DEFAULT_DEAD_AFTER_MILLIS);
 
   private static final byte[] KEY = "restored policy".getBytes(StandardCharsets.US_ASCII);

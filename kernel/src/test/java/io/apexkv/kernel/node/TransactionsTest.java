@@ -4,6 +4,7 @@ import static io.apexkv.kernel.node.MiniClient.assertBegins;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -132,6 +133,20 @@ final class TransactionsTest extends OneGroupFixture {
       client.frame();
     }
     cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void aNewClusterNeverRefusesKeysOfSeveralGroups() {
+    MiniCluster many = new MiniCluster(3, 4);
+    for (MiniServer server : many.servers) {
+      server.kernel.admin(many.now, AdminOrder.FOUND_WITH_TRANSACTIONS);
+    }
+    many.run(5);
+    MiniClient early = MiniClient.ordered(many, many.server(1), 1);
+    assertEquals(0, many.server(1).kernel.mapVersion());
+    assertBegins("BUSY", MiniTransaction.run(early, "PUT a 1; PUT b 1; PUT c 1"));
+    many.electAll();
+    assertBegins("THEN", MiniTransaction.run(early, "PUT a 1; PUT b 1; PUT c 1"));
   }
 
   @Test

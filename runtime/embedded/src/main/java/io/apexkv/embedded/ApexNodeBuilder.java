@@ -28,7 +28,7 @@ public final class ApexNodeBuilder {
   Duration startTimeout = Duration.ofMinutes(2);
   Compatibility compatibility = Compatibility.DEFAULT;
   int partitions = 1;
-  boolean crossPartitionTransactions;
+  @Nullable Boolean crossPartitionTransactions;
   Consumer<ApexClientBuilder> clientSettings = _ -> {};
 
   ApexNodeBuilder(Path directory) {
@@ -150,12 +150,18 @@ public final class ApexNodeBuilder {
     return this;
   }
 
-  /**
-   * Lets transactions span {@link #partitions}. The setting is cluster-wide and permanent. {@link
-   * #start} waits for it. Default: unchanged.
-   */
+  /** The same as {@code crossPartitionTransactions(true)}. */
   public ApexNodeBuilder crossPartitionTransactions() {
-    crossPartitionTransactions = true;
+    return crossPartitionTransactions(true);
+  }
+
+  /**
+   * Whether transactions may write to several {@link #partitions}. False applies only to a new
+   * cluster, and all members need it. True also applies to an existing cluster, permanently, and
+   * {@link #start} waits for it. Default: true for a new cluster.
+   */
+  public ApexNodeBuilder crossPartitionTransactions(boolean areAllowed) {
+    crossPartitionTransactions = areAllowed;
     return this;
   }
 

@@ -121,7 +121,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
       }
       awaitLeader(node, settings.localAddress());
       awaitReady(node);
-      if (options.crossPartitionTransactions) {
+      if (Boolean.TRUE.equals(options.crossPartitionTransactions)) {
         enableTransactions(settings);
       }
       return node;
@@ -184,6 +184,7 @@ final class NodeStartup implements NodeLauncher.EntryPoint {
             NodeSettings.of(node, bind, own.port(), members, options.directory)
                 .withLimits(limits, timing, options.memoryBytes)
                 .withPlainText(options.allowsPlainText)
+                .foundingWithTransactions(!Boolean.FALSE.equals(options.crossPartitionTransactions))
                 .withCompatibility(options.compatibility));
     ExposureCheck.requireConsent(
         settings,

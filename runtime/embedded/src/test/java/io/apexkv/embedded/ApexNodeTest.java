@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexException;
+import io.apexkv.client.FailedException;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.ClusterId;
@@ -73,10 +74,31 @@ class ApexNodeTest {
       PartitionSplit split = PartitionSplit.plan(backup, 4, _ -> "", _ -> {});
       new Restore(backup, List.of(), split, _ -> {}).into(data, new ClusterId(0, 2), 1);
     }
-    ApexNodeBuilder builder = ApexNode.builder(data).crossPartitionTransactions();
-    try (ApexNode node = builder.start()) {
-      assertTrue(node.client().transact(new Transaction().put("a", "1").put("b", "2")).succeeded());
+    try (ApexNode node = ApexNode.start(data)) {
+      assertTrue(writesTwoPartitions(node));
     }
+  }
+
+  @Test
+  void aNewClusterHasCrossPartitionTransactionsAlsoAtAHeldLevel() {
+    try (ApexNode node = ApexNode.builder(directory).partitions(4).holdLevel(4).start()) {
+      assertTrue(writesTwoPartitions(node));
+    }
+  }
+
+  @Test
+  void anExistingClusterKeepsItsTransactionsOffUntilTheyAreEnabled() {
+    ApexNode.builder(directory).partitions(4).crossPartitionTransactions(false).start().close();
+    try (ApexNode node = ApexNode.start(directory)) {
+      assertThrows(FailedException.class, () -> writesTwoPartitions(node));
+    }
+    try (ApexNode node = ApexNode.builder(directory).crossPartitionTransactions().start()) {
+      assertTrue(writesTwoPartitions(node));
+    }
+  }
+
+  private static boolean writesTwoPartitions(ApexNode node) {
+    return node.client().transact(new Transaction().put("a", "1").put("b", "2")).succeeded();
   }
 
   @Test

@@ -33,7 +33,7 @@ record ApexProperties(
       @Nullable Duration startTimeout,
       @Nullable Integer holdLevel,
       @Nullable Integer partitions,
-      boolean crossPartitionTransactions) {}
+      @Nullable Boolean crossPartitionTransactions) {}
 
   boolean customizesClient() {
     return timeout != null || password != null || allowPlainText;

@@ -80,9 +80,8 @@ final class SharedNode implements AutoCloseable {
     if (embedded.allowPlainText()) {
       node.allowPlainText();
     }
-    if (embedded.crossPartitionTransactions()) {
-      node.crossPartitionTransactions();
-    }
+    Optional.ofNullable(embedded.crossPartitionTransactions())
+        .ifPresent(node::crossPartitionTransactions);
     return node.client(properties::customize).start();
   }
 }

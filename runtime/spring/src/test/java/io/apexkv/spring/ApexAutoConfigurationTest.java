@@ -245,8 +245,7 @@ class ApexAutoConfigurationTest {
   @Test
   void aTransactionMaySpanPartitions() {
     embedded()
-        .withPropertyValues(
-            "apexkv.embedded.partitions=4", "apexkv.embedded.cross-partition-transactions=true")
+        .withPropertyValues("apexkv.embedded.partitions=4")
         .run(
             context -> {
               ApexClient client = context.getBean(ApexClient.class);

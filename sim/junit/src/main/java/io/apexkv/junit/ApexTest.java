@@ -48,9 +48,6 @@ public @interface ApexTest {
   /** Servers of the cluster, 1 to 9. */
   int servers() default 3;
 
-  /**
-   * Raft groups of the cluster, 1 to 16. With several, a transaction on keys of different groups is
-   * refused until {@link SimulatedCluster#enableCrossPartitionTransactions}, as in production.
-   */
+  /** Raft groups of the cluster, 1 to 16. Transactions may span them, as in a new cluster. */
   int groups() default 1;
 }

@@ -88,6 +88,10 @@ public final class SimulatedCluster implements AutoCloseable {
     everyServer().forEach(this::reboot);
     IntStream.rangeClosed(1, groups).forEach(this::awaitLeader);
     awaitMap(map -> map.identity().incarnation() != 0);
+    if (groups > 1) {
+      changeMap(new MapChange.EnableCrossPartitionTransactions());
+      awaitMap(map -> map.policy().crossPartitionTransactions());
+    }
   }
 
   /** Starts a cluster with one group; see {@link #start(long, int, int, Faults)}. */
@@ -154,14 +158,8 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Lets transactions span groups. Call it before you inject faults: it waits for every running
-   * server.
-   */
-  public void enableCrossPartitionTransactions() {
-    changeMap(new MapChange.EnableCrossPartitionTransactions());
-    awaitMap(map -> map.policy().crossPartitionTransactions());
-  }
+  /** Does nothing: as in every new cluster, transactions may span groups from the start. */
+  public void enableCrossPartitionTransactions() {}
 
   /**
    * Creates a keyspace for {@link ApexClient#keyspace}, with strict quorums. Call it before you

@@ -32,7 +32,7 @@ final class GroupsBenchCommand extends FigureCommand {
   @Option(
       names = "--contention",
       description =
-          "Measure many concurrent clients instead: atomic MGETs against non-atomic ones, and five"
+          "Measure many concurrent clients instead: five"
               + " workloads at ten times their saturating clients. Failures under that overload are"
               + " counted, and do not change the exit code.")
   private boolean contention;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.NodeConnection;
@@ -15,7 +14,6 @@ import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.PortList;
 import io.apexkv.client.ApexClient;
-import io.apexkv.client.FailedException;
 import io.apexkv.client.Item;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
@@ -177,8 +175,6 @@ class ReleasedDataTest {
       untagged.increment("untagged" + i, i);
     }
     try (ApexClient client = connect(cluster.addresses())) {
-      assertThrows(FailedException.class, () -> client.transact(untagged));
-      ApexRun.on(local(), "up", "--cross-partition-transactions", "--timeout", "240").ended(0);
       assertTrue(client.transact(untagged).succeeded());
       for (int i = 0; i < Clauses.MOST; i++) {
         assertEquals(Optional.of("" + i), client.get("untagged" + i));

@@ -155,7 +155,13 @@ public record Superblock(
 
   private static final int ACCESS = ACCESS_RESTRICTED | ACCESS_OPEN;
 
-  private static final int AMONG_PARTS = ACCESS | AT_LEVEL_5;
+  /**
+   * A flag among the parts: this founder's cluster began with this version's default policy. A
+   * release clears it.
+   */
+  public static final int NEW_CLUSTER = 524_288;
+
+  private static final int AMONG_PARTS = ACCESS | AT_LEVEL_5 | NEW_CLUSTER;
 
   /** A flag: a restore has written a snapshot of group 0 with that table. */
   private static final int RESTORED_USERS = 16_384;
@@ -236,6 +242,11 @@ public record Superblock(
         .raisedTo(ClusterLevel.OLDEST);
   }
 
+  /** The same for a founder of a cluster that gets the default policy. */
+  public static Superblock ofNewCluster(ClusterId cluster, int node, int groups) {
+    return formatted(cluster, node, groups).with(NEW_CLUSTER);
+  }
+
   /** The same for a server that joins a cluster. */
   public static Superblock joined(ClusterId cluster, int node, int groups) {
     return formatted(cluster, node, groups).with(JOINED);
@@ -256,6 +267,11 @@ public record Superblock(
   /** The same if that restore brings users. */
   public Superblock withRestoredUsers() {
     return with(HAS_USERS | RESTORED_USERS);
+  }
+
+  /** Whether this founder may yet write a first map with the default policy. */
+  public boolean awaitsFounding() {
+    return has(NEW_CLUSTER) && lineage() == 0;
   }
 
   /** Whether a restore has created this directory, and no node has started on it yet. */
@@ -393,7 +409,8 @@ public record Superblock(
     int restored = RESTORED | RESTORED_KEYSPACES | RESTORED_USERS;
     int levels = AT_LEVEL_2 | AT_LEVEL_3 | AT_LEVEL_4 | AT_LEVEL_5;
     int users = HAS_USERS | ACCESS;
-    int kept = HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | levels | users | restored;
+    int kept =
+        HAS_BLANKS | LOST_COPIES | JOINED | NEW_CLUSTER | DAMAGED | levels | users | restored;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
     return known.with(newBootCounter, doubt | unsafe | (flags & kept));
   }

@@ -144,7 +144,7 @@ public final class Bootstrap {
               throw new StartRefused(problem, remedy);
             }
             case BootstrapStep.Format(ClusterId cluster) -> {
-              file.finish(Superblock.formatted(cluster, self.node(), groups));
+              file.finish(Superblock.ofNewCluster(cluster, self.node(), groups));
               LOG.info("formatted the directory for founder {} of {}", self.node(), cluster);
               return step;
             }

@@ -277,8 +277,8 @@ public final class RestoreCommand extends ApexCommand {
       lines.add(
           "The saved cluster's policy is unknown: backup format "
               + backup.header().version()
-              + " lacks it. Cross-partition transactions are off, and copies and dead-after have"
-              + " their defaults. If you had changed them, set them after the start:");
+              + " lacks it. Cross-partition transactions, copies and dead-after have"
+              + " a new cluster's defaults. If you had changed them, set them after the start:");
       lines.addAll(UnsavedSettings.lines(UnsavedSettings.POLICY, whichCluster));
     }
     lines.add("The servers are new, without zones and weights. To set them after the start:");

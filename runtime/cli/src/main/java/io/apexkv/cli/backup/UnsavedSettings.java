@@ -10,10 +10,7 @@ import java.util.List;
 final class UnsavedSettings {
 
   /** Backups before format 4 lack these. */
-  static final List<String> POLICY =
-      List.of(
-          "server policy --cross-partition-transactions",
-          "server policy --copies N --dead-after TIME");
+  static final List<String> POLICY = List.of("server policy --copies N --dead-after TIME");
 
   /** Zones and weights describe machines, and those of a restored cluster may be others. */
   static final String LABELS = "server set ID --zone ZONE --virtual-nodes N";

@@ -71,7 +71,7 @@ import picocli.CommandLine.Option;
       "  ./apex up",
       "  ./apex up --secure",
       "  ./apex up --etcd",
-      "  ./apex up --nodes 5 --groups 4 --cross-partition-transactions",
+      "  ./apex up --nodes 5 --groups 4",
       "  ./apex up --ports 7101,7102,7103",
       "  ./apex up --add --zone b",
       "  ./apex up --memory 2g --log-level debug"
@@ -364,7 +364,10 @@ public final class UpCommand extends ApexCommand {
   private List<Started> startMissing(ClusterFiles files, LocalCluster cluster, Screen screen)
       throws IOException {
     // It is not saved, or no later start would count its downtime.
-    LocalCluster once = cluster.withNodeOptions(skipDowntime.asNodeOptions());
+    LocalCluster once =
+        cluster
+            .withNodeOptions(skipDowntime.asNodeOptions())
+            .withNodeOptions(transactions.asNodeOptions());
     NodeStarter starter = new NodeStarter(files, once, recording);
     List<Started> started = new ArrayList<>();
     for (int node : cluster.ids()) {

@@ -2,9 +2,12 @@ package io.apexkv.cli.node;
 
 import io.apexkv.admin.bootstrap.StartupMapChange;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapRules;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.protocol.redis.RedisAtomicity;
+import java.util.Objects;
 import picocli.CommandLine.Option;
 
 /** The options of {@code node} that the node writes into the cluster map. */
@@ -21,13 +24,14 @@ final class ClusterMapOptions {
   @Option(
       names = "--cross-partition-transactions",
       arity = "0..1",
-      defaultValue = "false",
       fallbackValue = "true",
       paramLabel = "BOOL",
       description =
-          "Lets transactions span partitions in the whole cluster. This is permanent. Default:"
-              + " false, which changes nothing.")
-  private boolean enablesTransactions;
+          "Whether transactions may write to several partitions. false applies only to a new"
+              + " cluster; give it to all founders. true also applies to an existing cluster, and"
+              + " is permanent. Default: true for a new cluster, unless --redis-atomic is"
+              + " partition.")
+  private @Nullable Boolean allowsTransactions;
 
   /** Empty if none was given. */
   String zone() {
@@ -42,8 +46,14 @@ final class ClusterMapOptions {
     }
   }
 
+  NodeSettings applyTo(NodeSettings settings) {
+    boolean byDefault = settings.redisAtomicity() == RedisAtomicity.WHOLE;
+    return settings.foundingWithTransactions(
+        Objects.requireNonNullElse(allowsTransactions, byDefault));
+  }
+
   void applyInBackground(NodeSettings settings) {
-    if (enablesTransactions) {
+    if (Boolean.TRUE.equals(allowsTransactions)) {
       StartupMapChange.ofTransactions(settings).start();
     }
     if (!zone.isEmpty()) {

@@ -132,7 +132,7 @@ public final class FormatCommand extends ApexCommand {
     }
     OptionRange.require("--id", node, 1, OptionRange.MAX_NODE);
     OptionRange.require("--groups", groups, 1, Config.MAX_GROUPS);
-    Superblock first = Superblock.formatted(cluster, node, groups);
+    Superblock first = Superblock.ofNewCluster(cluster, node, groups);
     DataDirectory.format(directory, first, () -> {});
     return first;
   }

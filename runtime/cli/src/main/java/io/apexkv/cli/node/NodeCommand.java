@@ -496,7 +496,7 @@ public final class NodeCommand extends ApexCommand {
                 + " prefer. Or accept the risk with --allow-plain-text; the variable"
                 + " APEX_ALLOW_PLAIN_TEXT=true does the same, and survives a rollback.");
       }
-      return recording.applyTo(options.applyTo(settings.withKeys(keys)));
+      return mapOptions.applyTo(recording.applyTo(options.applyTo(settings.withKeys(keys))));
     }
   }
 

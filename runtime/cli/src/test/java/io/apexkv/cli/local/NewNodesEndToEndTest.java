@@ -43,6 +43,7 @@ class NewNodesEndToEndTest extends LocalClusterFixture {
         ports.getFirst().toString(),
         "--groups",
         "2",
+        "--cross-partition-transactions=false",
         "--segment-bytes",
         "3m",
         "--http",

@@ -53,7 +53,7 @@ class RestoreGroupsTest {
     ApexRun.on(data(1), "restore", backup())
         .ended(0)
         .said("policy is unknown")
-        .said("server policy --cross-partition-transactions");
+        .said("server policy --copies N");
   }
 
   private ApexRun restore(int node, String... options) {

@@ -14,12 +14,7 @@ class RestoredSettingsEndToEndTest extends LocalClusterFixture {
 
   @Test
   void aRestoreAppliesThePolicyAndNamesTheLabels() {
-    on(
-            "old",
-            "up --memory 128m --groups 2 --cross-partition-transactions",
-            "--ports",
-            Ports.someFree(1).toString())
-        .ended(0);
+    on("old", "up --memory 128m --groups 2", "--ports", Ports.someFree(1).toString()).ended(0);
     on("old", "server policy --copies 5 --dead-after 30m").ended(0);
     on("old", "server set 1 --zone a --virtual-nodes 300").ended(0);
     String policy = on("old", "server policy --json").ended(0).out();
@@ -50,6 +45,20 @@ class RestoredSettingsEndToEndTest extends LocalClusterFixture {
     }
     assertEquals(policy, on("new", "server policy --json").out());
     assertEquals(commands, backUp("new", "again"));
+  }
+
+  @Test
+  void transactionsThatWereOffStayOffAfterARestartAndARestore() {
+    String ports = Ports.someFree(1).toString();
+    on("old", "up --memory 128m --groups 2 --redis-atomic partition --ports " + ports).ended(0);
+    on("old", "kill", "all").ended(0);
+    on("old", "up --redis-atomic whole").ended(0);
+    String policy = on("old", "server policy --json").said("Transactions\":false").out();
+    backUp("old", "saved");
+    on("old", "kill", "all").ended(0);
+    on("new", "restore", file("saved"), "--ports", Ports.someFree(1).toString()).ended(0);
+    on("new", "up --memory 128m").ended(0);
+    assertEquals(policy, on("new", "server policy --json").out());
   }
 
   /** Returns the commands that the backup names. */

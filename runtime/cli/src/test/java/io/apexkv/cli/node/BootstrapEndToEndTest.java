@@ -97,8 +97,7 @@ class BootstrapEndToEndTest {
     resolve("node1", "node2");
     String first = "node1:" + ports.get(0) + ":1";
     Files.createDirectories(data(1).resolve("lost+found"));
-    start(1, "--peers", first, "--zone", "cellar", "--cross-partition-transactions");
-    await(1, "applied --cross-partition-transactions");
+    start(1, "--peers", first, "--zone", "cellar");
     await(1, "applied --zone cellar");
     start(3, "--peers", first + ",node2:" + ports.get(2) + ":3");
     assertRefusedWithoutPin(3);

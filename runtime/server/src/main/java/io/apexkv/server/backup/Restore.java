@@ -117,6 +117,7 @@ public final class Restore {
     terms.sort(Comparator.comparingLong(Superblock.HardState::group));
     int groups = split == null ? backup.header().groups() : split.groups();
     Superblock first = Superblock.restored(cluster, node, groups, terms);
+    first = backup.header().policy() == null ? first.with(Superblock.NEW_CLUSTER) : first;
     DataDirectory.format(
         directory,
         backup.users().isPresent() ? first.withRestoredUsers() : first,

@@ -10,6 +10,8 @@ import io.apexkv.server.meter.StageTimes.Stage;
 import io.apexkv.server.net.ServerTransport;
 import java.io.IOException;
 import java.nio.channels.ClosedSelectorException;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -43,7 +45,7 @@ public final class EventLoop {
   private long batchNanos;
 
   private volatile boolean stopAsked;
-  private boolean skipsDowntime;
+  private final Set<AdminOrder> bootOrders = EnumSet.noneOf(AdminOrder.class);
   private @Nullable FreeSpaceMonitor freeSpace;
   private boolean draining;
   private boolean wasDrained;
@@ -69,9 +71,9 @@ public final class EventLoop {
     this.drainNanos = drainNanos;
   }
 
-  /** Before {@link #run}: see {@link AdminOrder#SKIP_DOWNTIME}. */
-  public void skipDowntime() {
-    skipsDowntime = true;
+  /** Before {@link #run}: the kernel gets this order directly after its boot. */
+  public void orderAtBoot(AdminOrder order) {
+    bootOrders.add(order);
   }
 
   /** Before {@link #run}: the kernel gets the readings of this watch, which ends with the loop. */
@@ -115,9 +117,7 @@ public final class EventLoop {
       freeSpace.start();
     }
     kernel.booted(clock.nowNanos(), clock.wallMillis());
-    if (skipsDowntime) {
-      kernel.admin(clock.nowNanos(), AdminOrder.SKIP_DOWNTIME);
-    }
+    bootOrders.forEach(order -> kernel.admin(clock.nowNanos(), order));
     flush(clock.nowNanos());
     while (host.halted() == null) {
       long now = runBatch();

@@ -74,7 +74,7 @@ public final class DataDirectory implements Closeable {
    */
   public static void format(Path path, ClusterId cluster, int node, int groups)
       throws StartRefused {
-    format(path, Superblock.formatted(cluster, node, groups), () -> {});
+    format(path, Superblock.ofNewCluster(cluster, node, groups), () -> {});
   }
 
   /**

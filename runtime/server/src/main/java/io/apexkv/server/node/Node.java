@@ -1,5 +1,6 @@
 package io.apexkv.server.node;
 
+import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
@@ -150,6 +151,9 @@ public final class Node {
         setup.memory().useArena();
       }
       Node node = open(settings, directory, setup, gossip, between, otherFiles);
+      if (settings.foundsWithTransactions() && directory.superblock().awaitsFounding()) {
+        node.loop.orderAtBoot(AdminOrder.FOUND_WITH_TRANSACTIONS);
+      }
       node.memoryToRelease = isEmbedded ? setup.memory() : null;
       return node;
     } catch (StartRefused | RuntimeException | Error refused) {
@@ -472,7 +476,7 @@ public final class Node {
 
   /** Before {@link #run}: the time that this node was down shall not count for times to live. */
   public void skipDowntime() {
-    loop.skipDowntime();
+    loop.orderAtBoot(AdminOrder.SKIP_DOWNTIME);
   }
 
   /** Asks for a clean stop; from any thread. */

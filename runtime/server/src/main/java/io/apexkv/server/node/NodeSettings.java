@@ -41,6 +41,7 @@ import java.util.function.Consumer;
  * @param allowsPlainText whether anonymous callers and plain text may come from beyond loopback
  * @param bootstrapPeers the founders with which an empty directory would found a new cluster, this
  *     node included; empty if its options rule that out
+ * @param foundsWithTransactions whether a new cluster gets cross-partition transactions
  */
 public record NodeSettings(
     int node,
@@ -65,7 +66,8 @@ public record NodeSettings(
     Audit audit,
     List<InetSocketAddress> otherListeners,
     boolean allowsPlainText,
-    List<String> bootstrapPeers) {
+    List<String> bootstrapPeers,
+    boolean foundsWithTransactions) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -105,7 +107,8 @@ public record NodeSettings(
         Audit.NONE,
         List.of(),
         /* allowsPlainText= */ false,
-        List.of());
+        List.of(),
+        /* foundsWithTransactions= */ true);
   }
 
   /** Whether it listens only on loopback, and lists no member elsewhere. It resolves no name. */
@@ -199,6 +202,11 @@ public record NodeSettings(
     return but(copy -> copy.bootstrapPeers = addresses);
   }
 
+  /** Returns a copy of these settings with another choice for a new cluster. */
+  public NodeSettings foundingWithTransactions(boolean areAllowed) {
+    return but(copy -> copy.foundsWithTransactions = areAllowed);
+  }
+
   private NodeSettings but(Consumer<Copy> change) {
     Copy copy = new Copy();
     change.accept(copy);
@@ -225,7 +233,8 @@ public record NodeSettings(
         copy.audit,
         copy.otherListeners,
         copy.allowsPlainText,
-        copy.bootstrapPeers);
+        copy.bootstrapPeers,
+        copy.foundsWithTransactions);
   }
 
   /** The components that a {@code with} method can change. */
@@ -246,6 +255,7 @@ public record NodeSettings(
     List<InetSocketAddress> otherListeners = otherListeners();
     boolean allowsPlainText = allowsPlainText();
     List<String> bootstrapPeers = bootstrapPeers();
+    boolean foundsWithTransactions = foundsWithTransactions();
   }
 
   /** Where the node's own process reaches it. The advertised address may not work from there. */

@@ -92,6 +92,7 @@ final class RedisInfoSupplier implements Supplier<RedisNodeInfo> {
       hasRecovered = kernel.state() != NodeState.RECOVERING;
       policyDeadlineNanos = clock.nowNanos() + POLICY_WAIT_NANOS;
     }
-    return clock.nowNanos() - policyDeadlineNanos < 0 && kernel.mapMayBeOutdated();
+    boolean isEarly = clock.nowNanos() - policyDeadlineNanos < 0 || kernel.map().incarnation() == 0;
+    return isEarly && kernel.mapMayBeOutdated();
   }
 }

@@ -23,7 +23,6 @@ class HalfATransfer {
   }
 
   private static void test(SimulatedCluster cluster, Consumer<ApexClient> transfer) {
-    cluster.enableCrossPartitionTransactions();
     ApexClient client = cluster.newClient();
     for (int i = 0; i < 5; i++) {
       try {

@@ -22,12 +22,16 @@ final class RedisNodes implements AutoCloseable {
   private final List<RunningNode> nodes = new ArrayList<>();
   private final List<Integer> ports = new ArrayList<>();
 
-  /** Node 3, if there is one, is atomic in each partition only. */
+  /**
+   * Cross-partition transactions begin off. Node 3, if there is one, is atomic in each partition
+   * only.
+   */
   RedisNodes(Path folder, int servers, int groups) throws Exception {
     List<Member> members = RunningNode.members(servers);
     for (int node = 1; node <= servers; node++) {
       Path directory = folder.resolve("node" + node);
-      NodeSettings settings = RunningNode.formatted(directory, node, members, groups);
+      NodeSettings settings =
+          RunningNode.formatted(directory, node, members, groups).foundingWithTransactions(false);
       nodes.add(
           RunningNode.start(
               node == 3 ? settings.withRedisAtomicity(RedisAtomicity.PARTITION) : settings));
