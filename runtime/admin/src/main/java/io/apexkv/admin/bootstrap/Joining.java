@@ -68,7 +68,9 @@ public final class Joining {
       requireSame(directory, row, address, labels);
       onAdded.accept(map, row.id());
       Superblock first =
-          Superblock.joined(id, row.id(), map.partitions().size()).with(map.identity());
+          Superblock.joined(id, row.id(), map.partitions().size())
+              .with(map.identity())
+              .raisedTo(map.level());
       files.finish(
           first,
           map.servers().stream()

@@ -53,8 +53,8 @@ class LockStepTest {
     int bootsOfBoth = 2 * (PLAN.cluster().nodes() + 1);
     return new SubjectFactory() {
       @Override
-      public byte[] format(Config config) {
-        return KernelSubject.FACTORY.format(config);
+      public byte[] format(Config config, int level) {
+        return KernelSubject.FACTORY.format(config, level);
       }
 
       @Override

@@ -45,8 +45,8 @@ class SearchCommandTest {
 
   record ForgetfulDisk() implements SubjectFactory, Serializable {
     @Override
-    public byte[] format(Config config) {
-      return Sabotage.FORGETFUL_DISK.format(config);
+    public byte[] format(Config config, int level) {
+      return Sabotage.FORGETFUL_DISK.format(config, level);
     }
 
     @Override

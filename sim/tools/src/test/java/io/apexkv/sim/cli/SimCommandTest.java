@@ -144,8 +144,8 @@ class SimCommandTest {
     private long boots;
 
     @Override
-    public byte[] format(Config config) {
-      return KernelSubject.FACTORY.format(config);
+    public byte[] format(Config config, int level) {
+      return KernelSubject.FACTORY.format(config, level);
     }
 
     @Override

@@ -69,8 +69,8 @@ final class ReplayTest {
   private record Recorded(List<Tape> tapes, long budgetBytes) implements SubjectFactory {
 
     @Override
-    public byte[] format(Config config) {
-      return KernelSubject.FACTORY.format(config);
+    public byte[] format(Config config, int level) {
+      return KernelSubject.FACTORY.format(config, level);
     }
 
     @Override

@@ -77,7 +77,7 @@ final class GuestRun<M, G extends Guest<M>> {
 
   private final class Factory implements SubjectFactory {
     @Override
-    public byte[] format(Config config) {
+    public byte[] format(Config config, int level) {
       return new byte[simulation.fileBytes];
     }
 

@@ -2,6 +2,7 @@ package io.apexkv.sim.network;
 
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Strike;
 import java.lang.invoke.MethodHandles;
@@ -22,6 +23,7 @@ final class FrameIdentity {
   private static final int GROUP = 32;
   private static final int TERM = 56;
   private static final int BODY = 64;
+  private static final long POSITION_TERM = 4;
 
   private final LongLongMap occurrences = new LongLongMap(0);
 
@@ -44,7 +46,7 @@ final class FrameIdentity {
         to,
         frame[KIND],
         groupOf(frame),
-        (long) LONG.get(frame, TERM),
+        termOf(frame),
         first(frame),
         occurrence,
         amount);
@@ -74,7 +76,12 @@ final class FrameIdentity {
     if (frame.length < BODY) {
       return frame.length;
     }
-    return Streams.draw(first(frame), frame[KIND], groupOf(frame), (long) LONG.get(frame, TERM), 0);
+    return Streams.draw(first(frame), frame[KIND], groupOf(frame), termOf(frame), 0);
+  }
+
+  /** POSITION has its sender's level there. A new level must not change the luck of saved plans. */
+  private static long termOf(byte[] frame) {
+    return frame[KIND] == PeerFrame.POSITION ? POSITION_TERM : (long) LONG.get(frame, TERM);
   }
 
   private static long groupOf(byte[] frame) {

@@ -53,14 +53,14 @@ public final class KernelSubject implements Subject {
     }
 
     @Override
-    public byte[] format(Config config) {
+    public byte[] format(Config config, int level) {
       Superblock first =
           config.joined()
               ? Superblock.joined(config.cluster(), config.node(), config.groups())
               : Superblock.formatted(config.cluster(), config.node(), config.groups());
       ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
       for (long sequence = 1; sequence <= 2; sequence++) {
-        Superblock copy = first.withSequence(sequence);
+        Superblock copy = first.raisedTo(level).withSequence(sequence);
         copy.encode(file, (int) Superblock.slotOffset(sequence));
       }
       return file.array();

@@ -5,7 +5,6 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Purpose;
-import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.Noise;
 import io.apexkv.sim.network.Reach;
@@ -87,7 +86,7 @@ public final class FaultDirector {
     for (int id = 1; id <= world.size(); id++) {
       SimNode node = world.node(id);
       // The level may have risen when a spare server joins.
-      if (!node.isSpare() && Needs.any(FaultKind.UPGRADE).test(plan)) {
+      if (!node.isSpare() && world.hasUpgrade()) {
         node.program = Program.RELEASED;
       }
       agenda.at(world.luck().below(5 * MILLI, Purpose.PLAN, -3, id, 0), node::boot);

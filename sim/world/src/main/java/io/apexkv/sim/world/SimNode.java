@@ -1,11 +1,13 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.ClusterIdentity;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFile;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
@@ -147,8 +149,10 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** Makes its data directory. A server that joins gets the identity of the cluster's map. */
   void format(List<Member> servers, ClusterIdentity identity) {
     members = List.copyOf(servers);
+    // A directory's level rises only in the plans with an upgrade, and after a restore.
+    int level = world.hasUpgrade() ? ClusterLevel.OLDEST : Compatibility.PROGRAM_LEVEL;
     ByteBuffer file =
-        ByteBuffer.wrap(world.factory().format(world.config(this, world.newMemory(this))));
+        ByteBuffer.wrap(world.factory().format(world.config(this, world.newMemory(this)), level));
     if (identity.lineage() != 0) {
       Superblock first = Objects.requireNonNull(SuperblockFile.read(file).newest()).with(identity);
       for (long sequence = 1; sequence <= 2; sequence++) {

@@ -7,7 +7,7 @@ import io.apexkv.kernel.Host;
 public interface SubjectFactory {
 
   /** Makes the content of a fresh data directory's superblock, as formatting does. */
-  byte[] format(Config config);
+  byte[] format(Config config, int level);
 
   /**
    * Makes a kernel.

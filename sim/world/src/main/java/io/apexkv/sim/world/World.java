@@ -16,6 +16,7 @@ import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.marks.KnobMark;
 import io.apexkv.sim.marks.Mark;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.ClientNetwork;
 import io.apexkv.sim.network.DatagramNetwork;
@@ -24,6 +25,7 @@ import io.apexkv.sim.network.Noise;
 import io.apexkv.sim.network.PeerNetwork;
 import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.LuckRecord;
 import io.apexkv.sim.plan.Plan;
 import java.util.ArrayList;
@@ -77,6 +79,10 @@ public final class World {
   /** Formats the nodes' disks; nothing happens before an {@link #operator} acts. */
   public static World idle(Plan plan, SubjectFactory factory) {
     return new World(plan, factory, false);
+  }
+
+  boolean hasUpgrade() {
+    return Needs.any(FaultKind.UPGRADE).test(plan);
   }
 
   private World(Plan plan, SubjectFactory factory, boolean schedules) {

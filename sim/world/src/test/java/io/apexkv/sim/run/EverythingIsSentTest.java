@@ -114,8 +114,8 @@ class EverythingIsSentTest {
     SubjectFactory spies =
         new SubjectFactory() {
           @Override
-          public byte[] format(Config config) {
-            return KernelSubject.FACTORY.format(config);
+          public byte[] format(Config config, int level) {
+            return KernelSubject.FACTORY.format(config, level);
           }
 
           @Override

@@ -53,8 +53,8 @@ public final class Sabotage {
   static SubjectFactory reporting(List<RepairTracker.Open> open) {
     return new SubjectFactory() {
       @Override
-      public byte[] format(Config config) {
-        return KernelSubject.FACTORY.format(config);
+      public byte[] format(Config config, int level) {
+        return KernelSubject.FACTORY.format(config, level);
       }
 
       @Override
@@ -78,8 +78,8 @@ public final class Sabotage {
   private static SubjectFactory around(UnaryOperator<Config> configs, UnaryOperator<Host> hosts) {
     return new SubjectFactory() {
       @Override
-      public byte[] format(Config config) {
-        return KernelSubject.FACTORY.format(config);
+      public byte[] format(Config config, int level) {
+        return KernelSubject.FACTORY.format(config, level);
       }
 
       @Override

@@ -26,7 +26,7 @@ final class ToyKernel implements Inputs, Subject {
     long tickNanos = 10_000_000;
 
     @Override
-    public byte[] format(Config config) {
+    public byte[] format(Config config, int level) {
       return new byte[4096];
     }
 
