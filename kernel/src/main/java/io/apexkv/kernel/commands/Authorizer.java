@@ -118,7 +118,7 @@ public final class Authorizer {
       case ClientCommand.READ_TXN -> ofTransaction(Clauses.forBytes(end - payload), payload);
       case ClientCommand.LONG_READ ->
           payload == end ? needs(Permission.READ) : refusal(ClientCommand.READ_TXN, payload);
-      case ClientCommand.COUNT_KEYS ->
+      case ClientCommand.COUNT_KEYS, ClientCommand.COUNT_ALL ->
           permissions.hasPrefix(Permission.READ, Grant.DEFAULT_KEYSPACE, frame, payload, 0)
               ? null
               : Permissions.denial(Permission.READ, "all keys");

@@ -22,21 +22,25 @@ import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.LongTransaction;
 import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.txn.ReadCoordinator;
 import io.apexkv.kernel.txn.TxnCoordinator;
+import io.apexkv.kernel.watch.ReadSpan;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.kernel.wire.TxnDecision;
 import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
 
 /** Handles the commands that read and write a partition's keys. Each is parsed here once. */
 public final class KeyRequests implements CommandHandler {
@@ -117,6 +121,7 @@ public final class KeyRequests implements CommandHandler {
       case ClientCommand.READ_TXN -> readTransaction(request, frame, offset, length);
       case ClientCommand.LONG_READ -> longRead(request, frame, offset, length);
       case ClientCommand.COUNT_KEYS -> countKeys(request, frame, offset, length);
+      case ClientCommand.COUNT_ALL -> countAll(request, frame, offset, length);
       case ClientCommand.LONG_TXN, ClientCommand.PREFETCH_TXN ->
           longTransaction(request, frame, offset, length);
       case ClientCommand.SCAN -> scan(request, frame, offset, length);
@@ -255,6 +260,48 @@ public final class KeyRequests implements CommandHandler {
       readGroup(request, frame, offset, length);
     } else {
       answers.error(request, "MALFORMED: COUNT_KEYS has a payload of 8 bytes: group");
+    }
+  }
+
+  private void countAll(Request request, ByteBuffer frame, int offset, int length) {
+    if (length != PAYLOAD) {
+      answers.error(request, "MALFORMED: COUNT_ALL has no payload");
+    } else if (request.forwarded()
+        || !answers.refuses(request, maps.refusal(FeatureGate.SPAN_READS))) {
+      cut(
+          request,
+          new ReadSpan(KeySpan.ALL, /* countsKeys= */ true),
+          frame,
+          offset,
+          length,
+          this::answerSum);
+    }
+  }
+
+  private void answerSum(Request request, long[] counts) {
+    long sum = 0;
+    for (long count : counts) {
+      sum += count;
+    }
+    answers.index(request, sum);
+  }
+
+  /**
+   * Routes a request to the node that coordinates all cuts, and there calls {@link
+   * ReadCoordinator#cut}.
+   */
+  void cut(
+      Request request,
+      ReadSpan span,
+      ByteBuffer frame,
+      int offset,
+      int length,
+      BiConsumer<Request, long[]> onCut) {
+    request.isCoordinated = true;
+    request.keyHash = Request.ALL_KEYS;
+    GroupService first = routes.get(placement.groupAt(0));
+    if (routes.dispatch(request, first, true, frame, offset, length) == Route.HERE) {
+      readCoordinator.cut(request, first, span, onCut);
     }
   }
 

@@ -9,10 +9,13 @@ import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.ReadPage;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.txn.ReadCoordinator;
+import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.watch.ReadSet;
 import io.apexkv.kernel.watch.ReadSets;
+import io.apexkv.kernel.watch.ReadSpan;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -61,7 +64,7 @@ public final class ReadStepRequests implements CommandHandler {
     ReadSet set = sets.find(step.id());
     if (set == null) {
       ByteBuffer text = KeySpan.copyOf(frame, payload + ReadStep.CLAUSES, bytes - ReadStep.CLAUSES);
-      set = open(request, group, step, text);
+      set = open(request, group, step, ReadStep.hasSpan(frame, payload), text);
     }
     if (set != null) {
       sets.refresh(set, step.hold());
@@ -74,19 +77,26 @@ public final class ReadStepRequests implements CommandHandler {
 
   /** Returns null after it has answered the request. */
   private @Nullable ReadSet open(
-      Request request, GroupService group, ReadStep step, ByteBuffer text) {
+      Request request, GroupService group, ReadStep step, boolean hasSpan, ByteBuffer text) {
     if (step.since() != 0) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
       return null;
     }
+    ReadSpan span = hasSpan ? ReadSpan.decode(text) : null;
     Clauses clauses = Clauses.forBytes(text.capacity());
-    if (clauses.parse(text, 0, text.capacity(), Integer.MAX_VALUE) != null
-        || !clauses.isReadOnly()) {
+    if (hasSpan
+        ? span == null
+        : clauses.parse(text, 0, text.capacity(), Integer.MAX_VALUE) != null
+            || !clauses.isReadOnly()) {
       answers.error(request, MALFORMED);
       return null;
     }
+    Engine engine = group.state().engine();
+    GroupHistory history = histories.of(group.number());
     ReadSet set =
-        sets.open(step.id(), clauses, group.state().engine(), histories.of(group.number()));
+        span == null
+            ? sets.open(step.id(), clauses, engine, history)
+            : sets.open(step.id(), span, engine, history);
     if (set == null) {
       answers.error(request, ReadCoordinator.OVERLOADED);
     }

@@ -90,10 +90,13 @@ public final class GroupReads implements Applier.Reads {
       return;
     }
     int slot = keep(request, frame, payload, ReadStep.CLAUSES);
+    // A hold cannot stop the appended writes. Each would cost a cut another round.
+    boolean drains = set.span != null && step.hold() != ReadStep.Hold.NONE && set.hasStale();
+    long index = drains ? raft.view().lastIndex() : tickIndex;
     if (step.code() != ReadStep.COLLECT || !raft.leadsUpToDate()) {
-      raft.registerRead(clock.nowNanos(), tickIndex, slot);
+      raft.registerRead(clock.nowNanos(), index, slot);
     } else {
-      waiting.add(Math.max(tickIndex, raft.view().commitIndex()), slot);
+      waiting.add(Math.max(index, raft.view().commitIndex()), slot);
       raft.visitAgain();
       clock.requestFlush();
     }

@@ -75,7 +75,8 @@ public final class KeyLocks {
     long group = applier.raft().view().group();
     for (ByteBuffer key : keys.keys()) {
       long hash = applier.machine().engine().hash(key, 0, key.capacity());
-      if (readSets.holds(group, hash, sinceNanos, hasLocks)) {
+      if (readSets.holds(group, hash, sinceNanos, hasLocks)
+          || readSets.holdsInSpan(group, key, sinceNanos, hasLocks)) {
         return true;
       }
     }

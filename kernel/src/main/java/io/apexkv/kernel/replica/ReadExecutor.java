@@ -109,7 +109,7 @@ final class ReadExecutor {
       return transactionReads.begin(slot, applier);
     }
     if (command == ClientCommand.TXN_STEP) {
-      return transactionReads.beginStep(slot, state, histories.readSets);
+      return transactionReads.beginStep(slot, applier, histories.readSets);
     }
     if (command == ClientCommand.COUNT_KEYS) {
       return countKeys(slot, state);

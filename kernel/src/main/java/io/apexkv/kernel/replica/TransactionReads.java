@@ -17,7 +17,9 @@ import io.apexkv.kernel.state.ReadEvaluator;
 import io.apexkv.kernel.state.ReadPage;
 import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.state.TxnRecords;
+import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeyCounter;
 import io.apexkv.kernel.watch.ReadSet;
 import io.apexkv.kernel.watch.ReadSets;
 import io.apexkv.kernel.wire.Clauses;
@@ -111,11 +113,23 @@ final class TransactionReads {
   }
 
   /** Like {@link #begin}, for a step of a cross-partition read. */
-  int beginStep(int slot, EntryMachine state, ReadSets sets) {
+  int beginStep(int slot, Applier applier, ReadSets sets) {
+    EntryMachine state = applier.machine();
     ReadStep step = ReadStep.decode(reads.key(slot), 0);
     ReadSet set = sets.find(step.id());
     if (set == null) {
       return fail(slot, "BUSY: the leader has dropped the read's keys; read again");
+    }
+    boolean countsKeys = set.span != null && set.span.countsKeys();
+    KeyCounter counter =
+        countsKeys && state.hasRevisions() ? state.engine().keyCounter(knobs) : null;
+    Cursor.State counting = counter == null ? Cursor.State.END : counter.poll();
+    if (counting == Cursor.State.FAILED) {
+      damaged.failed(slot);
+      return 0;
+    }
+    if (counting == Cursor.State.WAIT) {
+      return answer(slot, emptyPage(ReadStep.PARTIAL));
     }
     TxnRecords records = Objects.requireNonNull(state.txnRecords());
     if (step.failsOnIntent(set.clauses.count())
@@ -125,14 +139,22 @@ final class TransactionReads {
     }
     long logTimeMillis = state.sessions().logTimeMillis();
     int status = set.begin(step, logTimeMillis);
-    if (status != ReadStep.UNCHANGED) {
+    if (status != ReadStep.UNCHANGED && set.span == null) {
       return beginPage(slot, state.engine(), new ReadPage(set, status), logTimeMillis);
     }
-    if (step.closes(set.clauses.count())) {
+    if (status == ReadStep.UNCHANGED && step.closes(set.clauses.count())) {
       sets.close(step.id());
     }
-    ByteBuffer empty = ByteBuffer.allocate(ReadStep.PAGE_HEAD_BYTES);
-    return answer(slot, empty.put((byte) status).putShort((short) 0));
+    if (set.span == null) {
+      return answer(slot, emptyPage(status));
+    }
+    set.takeSpan();
+    long keys = counter == null ? state.engine().visibleSize() : counter.keys();
+    return answer(slot, ReadPage.ofSpan(status, applier.version(), countsKeys ? keys : 0));
+  }
+
+  private static ByteBuffer emptyPage(int status) {
+    return ByteBuffer.allocate(ReadStep.PAGE_HEAD_BYTES).put((byte) status).putShort((short) 0);
   }
 
   private int beginPage(int slot, Engine engine, ReadPage page, long logTimeMillis) {

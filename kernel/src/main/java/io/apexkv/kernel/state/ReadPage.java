@@ -10,6 +10,7 @@ import io.apexkv.kernel.watch.ReadSet;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ReadStep;
+import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -45,8 +46,22 @@ public final class ReadPage {
 
   /** The keys of a set, for a conflict check. */
   public static KeySet keysOf(ReadSet set) {
+    if (set.span != null) {
+      return new KeySet(List.of(), set.span.keys());
+    }
     ByteBuffer text = set.clauses.buffer();
     return KeySet.of(ClientCommand.READ_TXN, text, 0, text.capacity());
+  }
+
+  /** The page of a set with a span, from 0 to its position. */
+  public static ByteBuffer ofSpan(int status, long version, long keys) {
+    return ByteBuffer.allocate(ReadStep.PAGE_HEAD_BYTES + Short.BYTES + ResultCodes.NUMBER_BYTES)
+        .put((byte) status)
+        .putShort((short) 1)
+        .putShort((short) 0)
+        .put((byte) ResultCodes.NUMBER)
+        .putLong(version)
+        .putLong(keys);
   }
 
   /** The clauses that the page may cover. */

@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.ReadStep;
 import io.apexkv.kernel.wire.ReadStep.Hold;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
 
 /**
  * One read across partitions, in rounds of parallel {@link ReadStep}s. It collects until it has all
@@ -19,6 +20,8 @@ import java.nio.ByteBuffer;
  * held when that round began.
  *
  * <p>After a conflict, its steps also hold the keys. Holds give progress, but safety needs none.
+ *
+ * <p>A <i>cut</i> is such a read of a key range. It holds its keys only in {@link HoldTurns}.
  */
 final class CrossPartitionRead {
   private static final long MIN_BACKOFF_NANOS = 1_000_000;
@@ -40,6 +43,10 @@ final class CrossPartitionRead {
   long resultBytes;
 
   boolean waitsForMemory;
+  boolean hasTurn;
+
+  /** Answers the client with the payload of RESULTS. */
+  final BiConsumer<Request, ByteBuffer> onResults;
 
   private final ReadCoordinator coordinator;
   private final StepCalls calls;
@@ -65,7 +72,13 @@ final class CrossPartitionRead {
   private boolean lacksLeader;
 
   CrossPartitionRead(
-      ReadCoordinator coordinator, long id, ReadPlan plan, Request asked, long timeoutNanos) {
+      ReadCoordinator coordinator,
+      long id,
+      ReadPlan plan,
+      Request asked,
+      long timeoutNanos,
+      BiConsumer<Request, ByteBuffer> onResults) {
+    this.onResults = onResults;
     this.coordinator = coordinator;
     this.id = id;
     this.plan = plan;
@@ -91,9 +104,13 @@ final class CrossPartitionRead {
     if (waitsForMemory) {
       awaitMemory();
     }
-    if (waitsForMemory || !reachesAll()) {
+    if (waitsForMemory || !reachesAll() || (hasTurn && coordinator.turns.isOver())) {
       startOver();
       return;
+    }
+    if (needsTurn() && coordinator.turns.admits(request.startedNanos)) {
+      coordinator.turns.join();
+      hasTurn = true;
     }
     retryNanos = Long.MAX_VALUE;
     round++;
@@ -104,7 +121,7 @@ final class CrossPartitionRead {
     boolean isValidating = plan.isComplete();
     int validation = ignoresExpiry ? ReadStep.VALIDATE_WRITES : ReadStep.VALIDATE;
     code = isValidating ? validation : ReadStep.COLLECT;
-    Hold hold = holdsKeys ? Hold.FIRM : Hold.NONE;
+    Hold hold = holdsKeys && !needsTurn() ? Hold.FIRM : Hold.NONE;
     for (ReadPart part : plan.parts) {
       boolean needsRefresh = clock.nowNanos() - part.sentNanos >= coordinator.refreshNanos;
       if (isValidating || !part.isComplete() || part.hold != hold || needsRefresh) {
@@ -114,6 +131,10 @@ final class CrossPartitionRead {
         hold = Hold.YIELDING; // the intent's owner locks its partitions in ascending order
       }
     }
+  }
+
+  private boolean needsTurn() {
+    return holdsKeys && plan.span != null && !hasTurn;
   }
 
   /** The reads before it end or time out, so its first wait needs no timeout. */
@@ -139,7 +160,10 @@ final class CrossPartitionRead {
     part.sentNanos = clock.nowNanos();
     part.isOpen = true;
     unanswered++;
-    calls.send(part.frame(code, round), reply -> answered(part, reply));
+    boolean sendsSpan = plan.span != null && code == ReadStep.COLLECT;
+    calls.send(
+        part.frame(sendsSpan ? ReadStep.COLLECT_SPAN : code, round),
+        reply -> answered(part, reply));
   }
 
   private void answered(ReadPart part, Reply reply) {
@@ -174,11 +198,17 @@ final class CrossPartitionRead {
 
   private void take(ReadPart part, ByteBuffer page) {
     int status = page.get(0);
+    if (plan.span != null && status == ReadStep.PARTIAL) {
+      end();
+      coordinator.answerStillCounting(this);
+      return;
+    }
     int before = part.resultBytes();
     if (part.add(page, code, round) && plan.collected() == plan.clauses()) {
       holdsKeys = true;
     }
-    validParts += code != ReadStep.COLLECT && status == ReadStep.UNCHANGED ? 1 : 0;
+    boolean isWholeCut = plan.span != null && plan.parts.size() == 1; // one page is one moment
+    validParts += code != ReadStep.COLLECT && (status == ReadStep.UNCHANGED || isWholeCut) ? 1 : 0;
     expiredParts += code == ReadStep.VALIDATE && status == ReadStep.EXPIRED ? 1 : 0;
     if (status == ReadStep.PARTIAL) {
       int count = page.getShort(1);
@@ -222,6 +252,8 @@ final class CrossPartitionRead {
     ignoresExpiry = isStarvedByExpiry();
     if (lacksLeader) {
       startOver();
+    } else if (needsTurn() && !coordinator.turns.admits(request.startedNanos)) {
+      retryAt(coordinator.turns.nextNanos());
     } else if (backsOff) {
       backOff();
     } else {
@@ -249,7 +281,12 @@ final class CrossPartitionRead {
 
   private void backOff() {
     long ageNanos = clock.nowNanos() - request.startedNanos;
-    retryNanos = clock.nowNanos() + Math.clamp(ageNanos / 16, MIN_BACKOFF_NANOS, MAX_BACKOFF_NANOS);
+    retryAt(clock.nowNanos() + ageNanos / 16);
+  }
+
+  private void retryAt(long nanos) {
+    long nowNanos = clock.nowNanos();
+    retryNanos = Math.clamp(nanos, nowNanos + MIN_BACKOFF_NANOS, nowNanos + MAX_BACKOFF_NANOS);
     coordinator.wakeAt(retryNanos);
   }
 
@@ -270,6 +307,10 @@ final class CrossPartitionRead {
       }
       part.isOpen = false;
       clear(part);
+    }
+    if (hasTurn) {
+      coordinator.turns.leave();
+      hasTurn = false;
     }
   }
 

@@ -17,12 +17,18 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.route.HeldRequests;
 import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.watch.ReadSets;
+import io.apexkv.kernel.watch.ReadSpan;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ReadStep;
+import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
 
 /**
  * The {@link CrossPartitionRead}s of this node's clients: their timeouts, memory and answers. A
@@ -41,6 +47,7 @@ public final class ReadCoordinator {
 
   final StepCalls calls;
   final KernelClock clock;
+  final HoldTurns turns;
 
   /** After this time, a part gets a step only to keep its hold. */
   final long refreshNanos;
@@ -81,20 +88,52 @@ public final class ReadCoordinator {
     this.answers = answers;
     placement = config.placement();
     refreshNanos = sets.holdNanos() / 4;
+    turns = new HoldTurns(clock, sets.holdNanos());
     longResults = new LongResults(config, clock, admission, answers);
     maxResultBytes = TransactionEntry.maxResultBytes(config.limits().maxValueBytes());
   }
 
   /** Runs a client's read-only transaction, whose first key is in this group. */
   public void begin(Request request, GroupService group, Clauses clauses) {
-    if (answers.refuses(request, rejectionReason(request, clauses))) {
+    if (!answers.refuses(request, sizeProblem(request, clauses))) {
+      begin(request, group, id -> new ReadPlan(clauses, placement, id), this::sendResults);
+    }
+  }
+
+  /**
+   * Runs a cut, at the leader of the first partition.
+   *
+   * @param onCut answers the client; it gets each partition's version, or its key count if the span
+   *     counts keys
+   */
+  public void cut(
+      Request request, GroupService group, ReadSpan span, BiConsumer<Request, long[]> onCut) {
+    begin(
+        request,
+        group,
+        id -> new ReadPlan(span, placement, id),
+        (asked, results) -> onCut.accept(asked, numbersOf(span, results)));
+  }
+
+  private long[] numbersOf(ReadSpan span, ByteBuffer results) {
+    long[] numbers = new long[placement.partitions()];
+    int first = 2 + (span.countsKeys() ? Long.BYTES : 0); // after the status and the result's code
+    Arrays.setAll(numbers, i -> results.getLong(first + i * ResultCodes.NUMBER_BYTES));
+    return numbers;
+  }
+
+  private void begin(
+      Request request,
+      GroupService group,
+      LongFunction<ReadPlan> planOfId,
+      BiConsumer<Request, ByteBuffer> onResults) {
+    if (answers.refuses(request, rejectionReason(request))) {
       return;
     }
     long id = Streams.draw(seed, PURPOSE_ID, life.bootId(), config.node(), ++begun);
     long timeoutNanos = HeldRequests.timeoutNanos(group, request);
     CrossPartitionRead read =
-        new CrossPartitionRead(
-            this, id, new ReadPlan(clauses, placement, id), request, timeoutNanos);
+        new CrossPartitionRead(this, id, planOfId.apply(id), request, timeoutNanos, onResults);
     admission.admit(read.request);
     reads.put(id, read);
     planBytes += planBytes(read);
@@ -102,7 +141,7 @@ public final class ReadCoordinator {
     read.beginRound();
   }
 
-  private @Nullable String rejectionReason(Request request, Clauses clauses) {
+  private @Nullable String sizeProblem(Request request, Clauses clauses) {
     int maxFrameBytes = 2 * config.limits().maxValueBytes() + Limits.MAX_KEY_BYTES;
     int maxBytes = Math.min(ClientFrame.MAX_PAYLOAD_BYTES, maxFrameBytes) - ReadStep.CLAUSES;
     if (clauses.count() > ReadStep.MAX_CLAUSES || request.bytes > maxBytes) {
@@ -112,6 +151,10 @@ public final class ReadCoordinator {
           + maxBytes
           + " bytes; split it";
     }
+    return null;
+  }
+
+  private @Nullable String rejectionReason(Request request) {
     if (life.state() == NodeState.STOPPING) {
       return life.refusal();
     }
@@ -171,12 +214,23 @@ public final class ReadCoordinator {
   }
 
   void answer(CrossPartitionRead read, ByteBuffer results) {
-    Request request = read.request;
+    remove(read);
+    read.onResults.accept(read.request, results);
+  }
+
+  /** A leader does not know its key count yet. The scan for it may outlast any timeout. */
+  void answerStillCounting(CrossPartitionRead read) {
+    remove(read);
+    answers.empty(read.request, ClientAnswer.NOT_FOUND);
+  }
+
+  private void sendResults(Request request, ByteBuffer results) {
     if (request.command != ClientCommand.LONG_READ && results.capacity() > maxResultBytes) {
-      fail(read, "TOO_LARGE: a transaction returns at most " + maxResultBytes + " bytes; split it");
+      answers.error(
+          request,
+          "TOO_LARGE: a transaction returns at most " + maxResultBytes + " bytes; split it");
       return;
     }
-    remove(read);
     admission.metrics().got(request);
     if (request.command == ClientCommand.LONG_READ) {
       longResults.sendFirst(request, results);
@@ -225,12 +279,15 @@ public final class ReadCoordinator {
   /** Checks the reserved memory and the timer against the reads. */
   public void audit() {
     long otherBytes = planBytes + resultBytes;
+    int cutsWithTurn = 0;
     for (int i = reads.first(); i >= 0; i = reads.next(i)) {
       reads.valueAt(i).audit(wakeNanos);
+      cutsWithTurn += reads.valueAt(i).hasTurn ? 1 : 0;
       otherBytes -= planBytes(reads.valueAt(i)) + reads.valueAt(i).resultBytes;
     }
     Check.that(otherBytes == 0, "the memory of reads adds up", otherBytes);
     Check.that(large == null || reads.containsKey(large.id), "the large turn ends with its read");
+    turns.audit(cutsWithTurn);
     longResults.audit();
   }
 }

@@ -44,7 +44,8 @@ final class ReadPart {
 
   ByteBuffer frame(int code, int round) {
     Check.that(
-        code == ReadStep.COLLECT || code == ReadStep.CLOSE || collected == results.length,
+        (code != ReadStep.VALIDATE && code != ReadStep.VALIDATE_WRITES)
+            || collected == results.length,
         "a read validates only when it has all results");
     return step(code, round).frame(group, text);
   }

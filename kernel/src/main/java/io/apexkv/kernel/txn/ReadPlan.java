@@ -1,5 +1,7 @@
 package io.apexkv.kernel.txn;
 
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.watch.ReadSpan;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -12,6 +14,9 @@ import java.util.TreeMap;
 final class ReadPlan {
   /** In ascending order of their groups. */
   final List<ReadPart> parts = new ArrayList<>();
+
+  /** Not null in a cut, which has one result in each partition. */
+  final @Nullable ReadSpan span;
 
   private record Place(ReadPart part, int position, int section) {
     byte[] result() {
@@ -26,6 +31,7 @@ final class ReadPlan {
    * @param id random; each part adds its group to get the id of its read set
    */
   ReadPlan(Clauses clauses, Placement placement, long id) {
+    span = null;
     places = new Place[clauses.count()];
     TreeMap<Long, List<Integer>> byGroup = new TreeMap<>();
     for (int i = 0; i < places.length; i++) {
@@ -39,6 +45,17 @@ final class ReadPlan {
             places[chosen.get(i)] = new Place(parts.getLast(), i, clauses.section(chosen.get(i)));
           }
         });
+  }
+
+  ReadPlan(ReadSpan span, Placement placement, long id) {
+    this.span = span;
+    places = new Place[placement.partitions()];
+    ByteBuffer text = span.encode();
+    for (int i = 0; i < places.length; i++) {
+      long group = placement.groupAt(i);
+      parts.add(new ReadPart(group, id + group, text, 1));
+      places[i] = new Place(parts.getLast(), 0, Clauses.THEN);
+    }
   }
 
   int clauses() {

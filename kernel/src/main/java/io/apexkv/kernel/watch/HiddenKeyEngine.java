@@ -55,6 +55,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
       long index) {
     readSets.changed(hash, /* isRemoved= */ false);
     if (!HiddenKeys.isHidden(key, keyOffset, keyLength)) {
+      readSets.written(history.group(), key, keyOffset, keyLength);
       unmark(key, keyOffset, keyLength);
       long before = sizeIfCounting();
       super.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
@@ -66,7 +67,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
     hiddenKeys += engine.size() - before;
   }
 
-  /** An expired key is already absent, so removing it keeps its mark. */
+  /** An expired key is already absent, so removing it keeps its mark, and is no write. */
   @Override
   public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
     readSets.changed(hash, /* isRemoved= */ true);
@@ -75,9 +76,10 @@ public final class HiddenKeyEngine extends RecordingEngine {
       hiddenKeys -= wasPresent ? 1 : 0;
       return wasPresent;
     }
-    if (hiddenKeys > 0
+    if ((hiddenKeys > 0 || readSets.hasSpans(history.group()))
         && engine.get(hash, key, keyOffset, keyLength, old)
         && old.expiresAtMillis() > history.logTimeMillis()) {
+      readSets.written(history.group(), key, keyOffset, keyLength);
       unmark(key, keyOffset, keyLength);
     }
     long before = sizeIfCounting();
@@ -97,6 +99,7 @@ public final class HiddenKeyEngine extends RecordingEngine {
       hiddenKeys += engine.size() - before;
       return;
     }
+    readSets.written(history.group(), buffer, key, keyLength);
     if (hiddenKeys > 0 && !isUnchanged(hash, buffer, item)) {
       unmark(buffer, key, keyLength);
     }
@@ -108,6 +111,10 @@ public final class HiddenKeyEngine extends RecordingEngine {
   @Override
   public void overwrite(long hash, ByteBuffer buffer, int item) {
     readSets.changed(hash, /* isRemoved= */ false);
+    if (Items.changed(buffer, item) > history.applied()) { // else only its TTL is new
+      readSets.written(
+          history.group(), buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item));
+    }
     super.overwrite(hash, buffer, item);
   }
 

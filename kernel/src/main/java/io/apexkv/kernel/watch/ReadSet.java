@@ -1,11 +1,13 @@
 package io.apexkv.kernel.watch;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ReadStep;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -15,6 +17,8 @@ import java.util.List;
  * The clauses that one cross-partition read has in one group, at that group's leader, and which of
  * their results the coordinator must fetch. Versions cannot tell that: a key may appear and
  * disappear, EXPIRE keeps the version, and expiry needs no write.
+ *
+ * <p>The set of a cut has a span instead of clauses, and one stale bit for all its keys.
  */
 public final class ReadSet {
   /** In place of an expiry time: the key had expired when it was read. */
@@ -22,6 +26,8 @@ public final class ReadSet {
 
   /** They fill their buffer. */
   public final Clauses clauses;
+
+  public final @Nullable ReadSpan span;
 
   /** How many clauses the next page may cover. It shrinks if they are too large or too slow. */
   public int pageClauses;
@@ -54,7 +60,8 @@ public final class ReadSet {
   /** Pages go round robin, so that hot keys do not keep the others from being read. */
   private int nextClause; // stale, or 0
 
-  ReadSet(long id, Clauses clauses, Engine engine, GroupHistory history) {
+  ReadSet(long id, Clauses clauses, @Nullable ReadSpan span, Engine engine, GroupHistory history) {
+    this.span = span;
     this.id = id;
     this.clauses = clauses;
     this.history = history;
@@ -81,7 +88,7 @@ public final class ReadSet {
   /** Begins a step; returns the status of its page, if that covers all stale clauses. */
   public int begin(ReadStep step, long logTimeMillis) {
     if (step.since() == 0 || step.since() != round) {
-      stale.set(0, hashes.length);
+      stale.set(0, span == null ? hashes.length : 1);
       nextClause = 0;
     }
     round = step.round();
@@ -108,6 +115,22 @@ public final class ReadSet {
     nextClause = Math.max(0, clause);
     Check.that(!taken.isEmpty() || stale.isEmpty(), "a page takes a stale clause");
     return taken;
+  }
+
+  /** A page reflects all writes to the span so far. */
+  public void takeSpan() {
+    stale.clear();
+  }
+
+  /** Notes a write to a key that may be in the span. */
+  void written(ByteBuffer key, int offset, int length) {
+    if (stale.isEmpty() && hasInSpan(key, offset, length)) {
+      stale.set(0);
+    }
+  }
+
+  boolean hasInSpan(ByteBuffer key, int offset, int length) {
+    return span != null && span.keys().contains(key, offset, length);
   }
 
   public boolean hasStale() {

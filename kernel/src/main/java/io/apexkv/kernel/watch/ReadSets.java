@@ -9,12 +9,15 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ReadStep;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * A node's open {@link ReadSet}s, indexed by key hash. They are volatile: a read whose set is lost
- * collects its keys again. While none is open, a write costs one comparison.
+ * A node's open {@link ReadSet}s, indexed by key hash, or by group if they have a span. They are
+ * volatile: a read whose set is lost collects its keys again. While none is open, a write costs one
+ * comparison.
  */
 public final class ReadSets {
   private static final long MAX_BYTES = 32 << 20;
@@ -33,6 +36,7 @@ public final class ReadSets {
   private final long timeoutNanos;
   private final LongMap<ReadSet> byId = new LongMap<>();
   private final LongMap<List<Reader>> byHash = new LongMap<>();
+  private final LongMap<List<ReadSet>> spansByGroup = new LongMap<>();
   private final LongLongMap holdsByGroup = new LongLongMap(0);
   private long bytes;
   private long sweepNanos = Long.MIN_VALUE;
@@ -60,12 +64,25 @@ public final class ReadSets {
 
   /** Opens a set, which owns the clauses; null if there is no memory for it. */
   public @Nullable ReadSet open(long id, Clauses clauses, Engine engine, GroupHistory history) {
-    if (bytes + bytesOf(clauses) > MAX_BYTES) {
+    return add(new ReadSet(id, clauses, null, engine, history));
+  }
+
+  /** Opens the set of a cut; null if there is no memory for it. */
+  public @Nullable ReadSet open(long id, ReadSpan span, Engine engine, GroupHistory history) {
+    return add(new ReadSet(id, new Clauses(0), span, engine, history));
+  }
+
+  private @Nullable ReadSet add(ReadSet set) {
+    if (bytes + bytesOf(set) > MAX_BYTES) {
       return null;
     }
-    bytes += bytesOf(clauses);
-    ReadSet set = new ReadSet(id, clauses, engine, history);
-    Check.that(byId.put(id, set) == null, "a read set is opened once");
+    bytes += bytesOf(set);
+    Check.that(byId.put(set.id, set) == null, "a read set is opened once");
+    if (set.span != null) {
+      List<ReadSet> spans = hasSpans(set.group) ? spansOf(set.group) : new ArrayList<>();
+      spans.add(set);
+      spansByGroup.put(set.group, spans);
+    }
     for (int i = 0; i < set.hashes.length; i++) {
       long hash = set.hashes[i];
       List<Reader> readers = byHash.get(hash);
@@ -80,8 +97,9 @@ public final class ReadSets {
     return set;
   }
 
-  private static long bytesOf(Clauses clauses) {
-    return 2L * clauses.buffer().capacity() + (clauses.count() + 1L) * CLAUSE_BYTES;
+  private static long bytesOf(ReadSet set) {
+    int textBytes = set.span == null ? set.clauses.buffer().capacity() : set.span.bytes();
+    return 2L * textBytes + (set.clauses.count() + 1L) * CLAUSE_BYTES;
   }
 
   /** Keeps a set open, and sets its hold. */
@@ -109,7 +127,10 @@ public final class ReadSets {
       return;
     }
     setHold(set, ReadStep.Hold.NONE);
-    bytes -= bytesOf(set.clauses);
+    bytes -= bytesOf(set);
+    if (set.span != null && spansOf(set.group).remove(set) && spansOf(set.group).isEmpty()) {
+      spansByGroup.remove(set.group);
+    }
     for (long hash : set.hashes) {
       List<Reader> readers = byHash.get(hash);
       if (readers != null && readers.removeIf(each -> each.set.equals(set)) && readers.isEmpty()) {
@@ -132,6 +153,22 @@ public final class ReadSets {
     }
   }
 
+  boolean hasSpans(long group) {
+    return !spansByGroup.isEmpty() && spansByGroup.containsKey(group);
+  }
+
+  private List<ReadSet> spansOf(long group) {
+    return hasSpans(group) ? Objects.requireNonNull(spansByGroup.get(group)) : List.of();
+  }
+
+  /** Tells the spans of a write to a visible key. */
+  void written(long group, ByteBuffer key, int offset, int length) {
+    List<ReadSet> spans = spansOf(group);
+    for (int i = 0; i < spans.size(); i++) {
+      spans.get(i).written(key, offset, length);
+    }
+  }
+
   public boolean hasHolds(long group) {
     return !holdsByGroup.isEmpty() && holdsByGroup.containsKey(group);
   }
@@ -141,6 +178,16 @@ public final class ReadSets {
     List<Reader> readers = byHash.get(hash);
     for (int i = 0; readers != null && i < readers.size(); i++) {
       if (delays(readers.get(i).set, group, sinceNanos, hasLocks)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Like {@link #holds}, for the spans. The key fills its buffer. */
+  public boolean holdsInSpan(long group, ByteBuffer key, long sinceNanos, boolean hasLocks) {
+    for (ReadSet set : spansOf(group)) {
+      if (delays(set, group, sinceNanos, hasLocks) && set.hasInSpan(key, 0, key.capacity())) {
         return true;
       }
     }
@@ -198,7 +245,8 @@ public final class ReadSets {
     long unindexed = 0;
     for (int i = byId.first(); i >= 0; i = byId.next(i)) {
       ReadSet set = byId.valueAt(i);
-      otherBytes -= bytesOf(set.clauses);
+      otherBytes -= bytesOf(set);
+      unindexed += set.span == null ? 0 : 1;
       unindexed += set.hashes.length;
       if (set.hold != ReadStep.Hold.NONE) {
         holds.put(set.group, holds.get(set.group) + 1);
@@ -212,7 +260,11 @@ public final class ReadSets {
         }
       }
     }
-    Check.that(unindexed == 0, "a write finds each clause of the open sets once", unindexed);
+    for (int i = spansByGroup.first(); i >= 0; i = spansByGroup.next(i)) {
+      unindexed -= spansByGroup.valueAt(i).size();
+    }
+    Check.that(
+        unindexed == 0, "a write finds each clause and span of the open sets once", unindexed);
     Check.that(holds.hasSameEntries(holdsByGroup), "each group's holds add up");
     Check.that(otherBytes == 0, "the heap of the read sets adds up", otherBytes);
   }

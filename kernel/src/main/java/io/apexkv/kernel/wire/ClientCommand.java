@@ -121,5 +121,8 @@ public final class ClientCommand {
   /** A READ_TXN whose results come in pieces. Without a payload, it asks for the next piece. */
   public static final int LONG_READ = 0x5A;
 
+  /** Counts the keys of all partitions at one moment. */
+  public static final int COUNT_ALL = 0x5B;
+
   private ClientCommand() {}
 }

@@ -6,7 +6,7 @@ package io.apexkv.kernel.wire;
  * came, because a rolling upgrade starts from the previous release.
  */
 public enum FeatureGate {
-  ;
+  SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment");
 
   private final int level;
   private final String refusal;

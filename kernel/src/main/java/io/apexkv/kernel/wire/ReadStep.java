@@ -35,6 +35,12 @@ public record ReadStep(int code, long id, int round, int since, Hold hold) {
   /** Like VALIDATE, but ignores the keys that have expired since the last page. */
   public static final int VALIDATE_WRITES = 19;
 
+  /**
+   * A COLLECT with a key range in the place of the clauses. Each page of such a read set has one
+   * NUMBER: the group's version and key count.
+   */
+  public static final int COLLECT_SPAN = 20;
+
   /** Status of a page: it is empty, because all earlier results still hold. */
   public static final int UNCHANGED = 0;
 
@@ -74,14 +80,19 @@ public record ReadStep(int code, long id, int round, int since, Hold hold) {
   public static boolean isAt(ByteBuffer buffer, int payload, int length) {
     int code = length < CLAUSES ? 0 : TxnStep.step(buffer, payload + Long.BYTES);
     return code >= COLLECT
-        && code <= VALIDATE_WRITES
+        && code <= COLLECT_SPAN
         && Byte.toUnsignedInt(buffer.get(payload + CLAUSES - 1)) < HOLDS.size();
   }
 
+  public static boolean hasSpan(ByteBuffer buffer, int payload) {
+    return TxnStep.step(buffer, payload + Long.BYTES) == COLLECT_SPAN;
+  }
+
+  /** A COLLECT_SPAN becomes a COLLECT. */
   public static ReadStep decode(ByteBuffer buffer, int payload) {
     ByteBuffer head = buffer.slice(payload + CLAUSES - HEAD_BYTES, HEAD_BYTES);
     return new ReadStep(
-        TxnStep.step(buffer, payload + Long.BYTES),
+        hasSpan(buffer, payload) ? COLLECT : TxnStep.step(buffer, payload + Long.BYTES),
         TxnStep.id(buffer, payload + Long.BYTES),
         head.getInt(),
         head.getInt(),

@@ -14,6 +14,7 @@ import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Forward;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ReadStep;
@@ -25,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,7 @@ final class CrossPartitionReadTest {
   private final MiniCluster cluster = new MiniCluster(3, 3);
   private final MiniOperator operator = new MiniOperator(cluster);
   private final List<ByteBuffer> delayed = new ArrayList<>();
+  private long lastConnection = 1_000_000;
 
   @BeforeEach
   void enable() {
@@ -97,10 +100,14 @@ final class CrossPartitionReadTest {
 
   /** Starts a read at node 1, and delays its VALIDATE to node 2. */
   private MiniClient collect(String text) {
+    return collect(() -> send(1, text));
+  }
+
+  private MiniClient collect(Supplier<MiniClient> read) {
     cluster.fate =
         (_, to, frame) ->
             to == 2 && stepOf(frame) == ReadStep.VALIDATE && delayed.add(frame) ? 0 : 1;
-    MiniClient reader = send(1, text);
+    MiniClient reader = read.get();
     cluster.await(() -> !delayed.isEmpty(), "the read validates");
     return reader;
   }
@@ -412,6 +419,121 @@ final class CrossPartitionReadTest {
     assertBegins("THEN x", MiniTransaction.answer(send(1, "GET $1; GET $1; GET $3")));
     assertFalse(stuck.hasAnswer());
     cluster.restart(cluster.server(2));
+  }
+
+  private MiniClient countAll(int node) {
+    MiniClient counter = MiniClient.ordered(cluster, cluster.server(node), ++lastConnection);
+    counter.send(ClientCommand.COUNT_ALL);
+    return counter;
+  }
+
+  private static long count(MiniClient counter) {
+    ByteBuffer answer = counter.frame();
+    assertEquals(ClientAnswer.INDEX, ClientFrame.command(answer, 0), () -> MiniClient.text(answer));
+    return answer.getLong(ClientFrame.HEADER_BYTES);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PUT $2 a, GET $2, true, 1",
+    "PUT $2 a, PUT $2other b, false, 2",
+    "PUT $2 a, DEL $2, false, 0",
+    "PUT $2 a, DEL $2other, true, 1",
+    "PUT $2 a #100, GET $2, true, 0",
+    "GRANT $2 a #9000, RENEW $2 #9000, true, 1",
+    "GRANT $2 a #9000, REVOKE $2, false, 0"
+  })
+  void aCutIsRepeatedOnlyAfterAWrite(String first, String between, boolean isValid, long keys) {
+    run(first);
+    MiniClient counter = collect(() -> countAll(1));
+    assertBegins("THEN", run(between));
+    cluster.run(300);
+    validate();
+    assertEquals(isValid, counter.hasAnswer());
+    cluster.healAll();
+    delayed.forEach(frame -> cluster.carry(1, 2, frame));
+    assertEquals(keys, count(counter));
+  }
+
+  /**
+   * One key moves between two partitions in transactions. Another is written to its new partition
+   * before it is deleted from the old one, so it exists once or twice.
+   */
+  @Test
+  void countsShowOneMomentAndLeaveWritersMostOfTheTime() {
+    run("PUT $1a 1; PUT $2b 1; PUT $3c 1");
+    List<List<String>> programs =
+        List.of(
+            List.of("PUT $3c 1"),
+            List.of("DEL $1a; PUT $3a 1", "PUT $1a 1; DEL $3a"),
+            List.of("PUT $1b 1", "DEL $2b", "PUT $2b 1", "DEL $1b"));
+    int[] alone = race(programs, 0);
+    int[] polled = race(programs, 12);
+    for (int i = 0; i < alone.length; i++) {
+      assertTrue(polled[i] >= 0.75 * alone[i], polled[i] + " of " + alone[i] + " writes");
+    }
+  }
+
+  /** Repeats the programs beside clients that count on all nodes; returns each one's writes. */
+  private int[] race(List<List<String>> programs, int counterCount) {
+    List<MiniClient> writers = new ArrayList<>();
+    programs.forEach(program -> writers.add(send(1 + writers.size(), program.getFirst())));
+    List<MiniClient> counters = new ArrayList<>();
+    for (int i = 0; i < counterCount; i++) {
+      counters.add(countAll(1 + i % 3));
+    }
+    int[] writes = new int[programs.size()];
+    int[] sentMillis = new int[counterCount];
+    for (int millis = 0; millis < 2000; millis++) {
+      cluster.step();
+      for (int i = 0; i < writes.length; i++) {
+        if (writers.get(i).hasAnswer()) {
+          assertBegins("THEN", MiniTransaction.answer(writers.get(i)));
+          List<String> program = programs.get(i);
+          MiniTransaction.send(writers.get(i), keys(program.get(++writes[i] % program.size())));
+        }
+      }
+      for (int i = 0; i < counterCount; i++) {
+        assertTrue(millis - sentMillis[i] < 400, "no count starves");
+        if (counters.get(i).hasAnswer()) {
+          long keys = count(counters.get(i));
+          assertTrue(keys == 3 || keys == 4, keys + " keys");
+          counters.get(i).send(ClientCommand.COUNT_ALL);
+          sentMillis[i] = millis;
+        }
+      }
+    }
+    writers.forEach(MiniTransaction::answer);
+    counters.forEach(CrossPartitionReadTest::count);
+    run("PUT $1a 1; DEL $3a; PUT $2b 1; DEL $1b");
+    return writes;
+  }
+
+  @Test
+  void aCutOfOnePartitionSucceedsDespiteAWrite() {
+    MiniCluster single = new MiniCluster(3, 1);
+    single.electAll();
+    single.run(1000);
+    MiniClient client = new MiniClient(single, single.elect(1), 1);
+    MiniClient counter = new MiniClient(single, single.elect(1), 2);
+    for (int millis = 0; millis < 20; millis++) {
+      client.put("key" + millis, "");
+      single.step();
+      if (millis == 10) {
+        counter.send(ClientCommand.COUNT_ALL);
+      }
+      assertTrue(millis < 15 || counter.hasAnswer(), "one ReadIndex is enough");
+    }
+    assertTrue(count(counter) > 0);
+  }
+
+  @Test
+  void aCutNeedsLevelFive() {
+    MiniCluster held = RollingUpgradeTest.released(3, 2);
+    MiniClient client = new MiniClient(held, held.elect(1), 1);
+    assertTrue(
+        ErrorCause.LEVEL_TOO_LOW.matches(client.ask(ClientCommand.COUNT_ALL, new Payload())));
+    assertBegins("MALFORMED", client.ask(ClientCommand.COUNT_ALL, new Payload().u64(1)));
   }
 
   private static ByteBuffer fetch(MiniClient client) {

@@ -2,18 +2,26 @@ package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorCause;
 
-/** DBSIZE. It asks each group for its key count. */
+/** DBSIZE. It counts the keys of all partitions at one moment, or else asks one after the other. */
 final class KeyCounting implements Errand {
 
+  /** About four seconds, as long as a request waits for a leader. */
+  private static final int MAX_MAP_POLLS = 800;
+
   private final Conversation talk;
+  private int mapPolls;
   private int partition;
   private long keys;
 
+  private boolean countsAll;
   private boolean shouldBackOff;
 
   KeyCounting(Conversation talk) {
     this.talk = talk;
+    countsAll =
+        talk.port.placement.partitions() > 1 && talk.port.atomicity != RedisAtomicity.PARTITION;
   }
 
   @Override
@@ -24,6 +32,9 @@ final class KeyCounting implements Errand {
     if (shouldBackOff) {
       shouldBackOff = false;
       talk.sink().nap();
+    } else if (countsAll) {
+      talk.port.frame.begin(ClientCommand.COUNT_ALL);
+      talk.request();
     } else {
       talk.port
           .frame
@@ -37,15 +48,25 @@ final class KeyCounting implements Errand {
   @Override
   public void answered(AnswerReader answer) {
     if (answer.isFailure()) {
-      throw answer.failure();
+      failed(answer.failure());
     } else if (answer.code() == ClientAnswer.NOT_FOUND) {
       shouldBackOff = true; // the leader is still counting
     } else {
       keys += answer.buffer().getLong(answer.payload());
-      partition++;
+      partition = countsAll ? talk.port.placement.partitions() : partition + 1;
     }
     if (hasEnded()) {
       talk.port.out.integer(keys);
+    }
+  }
+
+  private void failed(RedisError failure) {
+    if (failure.is(ErrorCause.LEVEL_TOO_LOW)) {
+      countsAll = false;
+    } else if (failure.is(ErrorCause.MAP_LOADING) && ++mapPolls <= MAX_MAP_POLLS) {
+      shouldBackOff = true;
+    } else {
+      throw failure;
     }
   }
 
