@@ -24,8 +24,8 @@ final class HeardPeer {
   /** The last stranger that came under its id since its last connection; 0 if none did. */
   long strangerBootId;
 
-  /** Whether that one says that this node must halt. */
-  boolean accuses;
+  /** Which of all accusations that this node must halt was that one's last; 0 if it made none. */
+  long lastAccusation;
 
   /** See {@link HandshakeClaim.Heard#hasAccepted}. It holds until this process ends. */
   boolean hasAccepted;
@@ -91,7 +91,7 @@ final class HeardPeer {
     isIgnored = false;
     isWitness = false;
     strangerBootId = 0;
-    accuses = false;
+    lastAccusation = 0;
   }
 
   /**

@@ -48,6 +48,8 @@ public final class PeerRejectionHandler implements PeerReceiver {
   private final Levels levels;
   private final Crc crc = new Crc();
 
+  private long accusations;
+
   public PeerRejectionHandler(
       Config config,
       Lifecycle life,
@@ -185,17 +187,21 @@ public final class PeerRejectionHandler implements PeerReceiver {
     }
   }
 
-  /** A peer says without proof that this node must halt. */
+  /**
+   * A peer says without proof that this node must halt. An accuser repeats itself for as long as it
+   * is there, so only those count that have spoken since this one last did.
+   */
   private void suspected(HeardPeer peer, boolean sharesIdentity, HaltReason kind, String sentence) {
     if (!sharesIdentity && wal.notes().identity().lineage() != 0) {
       return;
     }
-    peer.accuses = true;
+    long since = peer.lastAccusation;
+    peer.lastAccusation = ++accusations;
     List<Member> servers = maps.members();
     int accusers = 0;
     for (Member server : servers) {
       HeardPeer known = guard.find(server.node());
-      accusers += known != null && known.accuses ? 1 : 0;
+      accusers += known != null && since > 0 && known.lastAccusation > since ? 1 : 0;
     }
     if (accusers > 1 && 2 * accusers > servers.size()) {
       String doubt =

@@ -62,6 +62,7 @@ class StrangerTest {
     server.seed++;
     server.halted = "";
     cluster.restart(server);
+    cluster.connectAll(); // nodes dial again after a refusal
     cluster.run(50);
   }
 
@@ -173,6 +174,22 @@ class StrangerTest {
     start(cluster, 3, stranger());
     assertFalse(cluster.connected(1, 3));
     assertServes(cluster);
+  }
+
+  @Test
+  void onlyAccusersThatAreThereAtOneTimeHaltANode() {
+    MiniCluster foreign = founded(2, 3);
+    MiniCluster cluster = formatted(1, 0);
+    MiniServer node = cluster.server(3);
+    cluster.restart(node);
+    for (int accuser : new int[] {1, 1, 2, 2}) {
+      node.kernel.greeted(cluster.now, foreign.server(accuser).kernel.claim());
+      cluster.run(50);
+    }
+    assertEquals("", node.halted);
+    node.kernel.greeted(cluster.now, foreign.server(1).kernel.claim());
+    cluster.run(50);
+    assertTrue(node.halted.contains("Most servers refuse this node"), node.halted);
   }
 
   @Test

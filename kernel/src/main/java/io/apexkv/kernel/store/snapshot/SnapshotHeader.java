@@ -65,7 +65,7 @@ public record SnapshotHeader(
     return empty(group, index, term, 0);
   }
 
-  /** The same with a log time. */
+  /** The header of a group without items, at a log time. */
   public static SnapshotHeader empty(long group, long index, long term, long logTimeMillis) {
     return new SnapshotHeader(
         group, index, term, logTimeMillis, 0, 0, 0, 0, 0, 0, true, Configuration.FIRST, 0);

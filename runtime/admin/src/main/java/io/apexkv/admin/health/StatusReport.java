@@ -80,7 +80,16 @@ public record StatusReport(
     return view.health()
         .with(keyspaces)
         .degradedIf(!blockedKeys().isEmpty() || !view.outdated().isEmpty() || mayBeFoundedAgain)
+        .degradedIf(!unreported().isEmpty())
         .degradedIf(!repairs.isHealthy() || !lagging.isEmpty() || certificates.locksOutClients());
+  }
+
+  /** The nodes that serve, but have not reported on their damage as others have. */
+  private List<Integer> unreported() {
+    return view.serving().stream()
+        .map(ClusterDescription::node)
+        .filter(node -> !repairs.reports().isEmpty() && !repairs.reports().containsKey(node))
+        .toList();
   }
 
   /** What clients notice of a degraded cluster. */
@@ -127,6 +136,10 @@ public record StatusReport(
         .forEach(told -> problems.add(lag(told)));
     repairs.outageMessage(view, clusterArgs, colour).ifPresent(problems::add);
     problems.addAll(repairs.problems("node"));
+    unreported()
+        .forEach(
+            node ->
+                problems.add("node " + node + " has not reported on its disk in time: ask again"));
     return problems;
   }
 

@@ -29,11 +29,15 @@ class VerdictTest {
           false);
 
   private static StatusReport report(RepairReport ofFirst, List<Keyspace> keyspaces) {
+    return report(Map.of(1, ofFirst, 2, WELL, 3, WELL), keyspaces);
+  }
+
+  private static StatusReport report(Map<Integer, RepairReport> repairs, List<Keyspace> keyspaces) {
     GroupStatus level = new GroupStatus(1, Role.FOLLOWER, 1, 4, 9, 9, 9, false, false, false);
     return new StatusReport(
         ClusterLagTest.cluster(9, ExampleDescriptions.of(3, List.of(level))),
         new KeyspaceSurvey(keyspaces, Map.of()),
-        new RepairStatus(new TreeMap<>(Map.of(1, ofFirst))),
+        new RepairStatus(new TreeMap<>(repairs)),
         List.of(),
         new CertificateSurvey(Map.of(), Instant.EPOCH),
         new HistorySurvey(List.of(), List.of()),
@@ -44,6 +48,15 @@ class VerdictTest {
   void aHealthyClusterHasNoProblems() {
     assertEquals("healthy", report(WELL, List.of()).health().word());
     assertEquals(List.of(), report(WELL, List.of()).problems("", false));
+  }
+
+  @Test
+  void aNodeWithoutAReportMayHideDamage() {
+    StatusReport report = report(Map.of(1, WELL, 3, WELL), List.of());
+    assertEquals("degraded", report.health().word());
+    assertEquals(
+        List.of("node 2 has not reported on its disk in time: ask again"),
+        report.problems("", false));
   }
 
   @Test

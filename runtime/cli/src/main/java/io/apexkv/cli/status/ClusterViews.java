@@ -32,7 +32,7 @@ public final class ClusterViews {
   }
 
   /** Looks at a local cluster, with a given response timeout. */
-  public static ClusterView local(ClusterFiles files, LocalCluster cluster, Duration patience)
+  public static ClusterView local(ClusterFiles files, LocalCluster cluster, Duration timeout)
       throws IOException {
     Map<Integer, NodeProcess> processes = new TreeMap<>();
     Map<Integer, String> running = new TreeMap<>();
@@ -48,8 +48,7 @@ public final class ClusterViews {
     // Our own processes come first, because they define the cluster's identity.
     ClusterView view =
         ClusterView.of(
-            new ClusterDiscovery(patience).expecting(cluster.id()).ask(running).ask(all),
-            processes);
+            new ClusterDiscovery(timeout).expecting(cluster.id()).ask(running).ask(all), processes);
     if (processes.isEmpty()) {
       requireNoOriginal(view, files, cluster);
     }

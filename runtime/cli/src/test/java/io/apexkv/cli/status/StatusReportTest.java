@@ -89,11 +89,12 @@ class StatusReportTest {
     var row =
         new TxnReport.Blocked(2, 1, 5, 7000, List.of(ByteBuffer.wrap(new byte[] {'k', '\n'})));
     var scrubs = new RepairReport.Scrubs(0, false, 0, 0, RepairReport.Scrubs.NEVER);
-    RepairReport node =
-        new RepairReport(0, 0, List.of(), scrubs, List.of(), false)
-            .with(new TxnReport(0, 0, List.of(row)));
+    RepairReport well = new RepairReport(0, 0, List.of(), scrubs, List.of(), false);
+    RepairReport node = well.with(new TxnReport(0, 0, List.of(row)));
     StatusReport report =
-        StatusReports.of(cluster(9, 9, false), new RepairStatus(new TreeMap<>(Map.of(1, node))));
+        StatusReports.of(
+            cluster(9, 9, false),
+            new RepairStatus(new TreeMap<>(Map.of(1, node, 2, well, 3, well))));
     assertEquals(
         List.of(
             "degraded: 3 of 3 nodes serving; unfinished transactions block some keys",

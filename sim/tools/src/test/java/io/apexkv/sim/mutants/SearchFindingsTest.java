@@ -44,6 +44,12 @@ class SearchFindingsTest {
   static Stream<Finding> quick() {
     return Stream.of(
         new Finding(
+            "accusers-come-one-after-another",
+            "kernel.cluster.PeerRejectionHandler",
+            "if (accusers > 1 &&",
+            "accusers < 2 && guard.peers().stream().filter(one -> one.lastAccusation > 0).count() >"
+                + " 1"),
+        new Finding(
             "read-sees-a-later-transaction",
             "kernel.route.ForwardLine",
             "lost.addFirst(last);",
