@@ -214,6 +214,8 @@ public enum Knob {
   // Cross-partition transactions and reads.
   /** Heap of a coordinator's transactions, beyond which it admits no further one. */
   TXN_COORDINATOR_BYTES(8 << 20),
+  /** Clauses of a slice of a partition, unless they all name one key. */
+  TXN_SLICE_CLAUSES(64),
   /** Heap of a coordinator's read plans. One of them may exceed this. */
   READ_PLAN_BYTES(16 << 20),
 

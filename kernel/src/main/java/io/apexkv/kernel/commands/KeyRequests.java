@@ -251,7 +251,7 @@ public final class KeyRequests implements CommandHandler {
 
   private void beginTwoPhase(
       Request request, GroupService group, TxnDecision.Command command, Clauses clauses) {
-    coordinator.begin(request, group, command, clauses);
+    coordinator.begin(request, group, command, clauses, maps.allows(FeatureGate.SLICES));
   }
 
   private void countKeys(Request request, ByteBuffer frame, int offset, int length) {
@@ -406,6 +406,7 @@ public final class KeyRequests implements CommandHandler {
     } else {
       ByteBuffer entry = LongTransaction.payloadOf(frame, payload, maxValueBytes);
       proposal.set(EntryCodec.COMMAND, entry, 0, entry.capacity());
+      proposal.flags(maps.allows(FeatureGate.REUSED_ITEMS) ? EntryCodec.REUSES_ITEMS : 0);
       group.writes().add(request, proposal, growth.none());
     }
   }
@@ -473,10 +474,21 @@ public final class KeyRequests implements CommandHandler {
         isTransaction
             ? transaction.parse(frame, offset, length)
             : operation.parse(code, frame, offset, length, maxValueBytes);
-    if (answers.refuses(request, problem)) {
+    if (answers.refuses(request, problem)
+        || (isTransaction && answers.refuses(request, countProblem(transaction.clauses())))) {
       return Scope.REFUSED;
     }
     return isTransaction ? scopeOrRefuse(request, transaction.clauses()) : Scope.ONE_PARTITION;
+  }
+
+  /** Within one partition a TXN is one entry, so that its readers need no cut. */
+  private @Nullable String countProblem(Clauses clauses) {
+    if (clauses.count() <= Clauses.MOST) {
+      return null;
+    }
+    return clauses.secondGroup(placement) == 0 || clauses.hasLeaseGuard()
+        ? Clauses.TOO_MANY
+        : maps.refusal(FeatureGate.SLICES);
   }
 
   private Scope scopeOrRefuse(Request request, Clauses clauses) {
@@ -492,9 +504,6 @@ public final class KeyRequests implements CommandHandler {
   private @Nullable String crossPartitionProblem(Clauses clauses) {
     if (clauses.isReadOnly()) {
       return null; // the cluster's setting is about writes
-    }
-    if (clauses.count() > Clauses.MOST) {
-      return clauses.groupsProblem(placement);
     }
     if (!maps.map().policy().crossPartitionTransactions()) {
       return maps.mayBeOutdated()

@@ -39,6 +39,9 @@ public final class TxnStepRequests implements CommandHandler {
   private final Proposal proposal = new Proposal();
   private final MemoryDemand growth = new MemoryDemand();
 
+  /** Whether the current step needs {@link EntryCodec#SLICED}. */
+  private boolean isSliced;
+
   public TxnStepRequests(
       Config config, Answers answers, Routes routes, TxnCoordinator coordinator) {
     this.answers = answers;
@@ -66,6 +69,7 @@ public final class TxnStepRequests implements CommandHandler {
       return true;
     }
     int step = TxnStep.step(frame, entry);
+    isSliced = TxnStep.slice(frame, entry) > 0;
     boolean isRunning = coordinator.isRunning(TxnStep.id(frame, entry));
     proposal.set(EntryCodec.COMMAND, frame, entry, TxnStep.BODY + bodyBytes);
     if (step == TxnStep.COMPLETE || step == TxnStep.RELEASE || step == TxnStep.RESOLVE) {
@@ -127,7 +131,7 @@ public final class TxnStepRequests implements CommandHandler {
           request,
           "TOO_LARGE: a cross-partition transaction has at most "
               + maxValueBytes
-              + " bytes in each partition, this one "
+              + " bytes for one key, or before level 5 for one partition, this one "
               + part.intentBytes()
               + "; split it");
       return false;
@@ -150,6 +154,7 @@ public final class TxnStepRequests implements CommandHandler {
   private boolean addDecision(
       Request request, GroupService group, ByteBuffer frame, int offset, int length) {
     TxnDecision decision = TxnDecision.decode(frame, offset, length);
+    isSliced = decision.isWide();
     long session = decision.command().session();
     long number = decision.command().number();
     long lowest = decision.command().lowestUnanswered();
@@ -165,6 +170,7 @@ public final class TxnStepRequests implements CommandHandler {
   }
 
   private boolean append(Request request, GroupService group, MemoryDemand demand) {
-    return group.writes().add(request, proposal.flags(EntryCodec.NEEDS_SYNC), demand);
+    proposal.flags(EntryCodec.NEEDS_SYNC | (isSliced ? EntryCodec.SLICED : 0));
+    return group.writes().add(request, proposal, demand);
   }
 }

@@ -6,10 +6,12 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.state.LockTable;
 import io.apexkv.kernel.state.TxnRecords;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.watch.ReadSets;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -71,16 +73,17 @@ public final class KeyLocks {
   }
 
   /** See {@link ReadSets#holds}. */
-  public boolean isHeld(KeySet keys, long sinceNanos, boolean hasLocks) {
+  public boolean isHeld(KeySet keys, long sinceNanos, boolean hasLocks, boolean isLaterSlice) {
+    ByteBuffer sliceStart = isLaterSlice ? Collections.min(keys.keys(), KeySpan::compare) : null;
+    ReadSets.Writer writer = new ReadSets.Writer(sinceNanos, hasLocks, sliceStart);
     long group = applier.raft().view().group();
     for (ByteBuffer key : keys.keys()) {
       long hash = applier.machine().engine().hash(key, 0, key.capacity());
-      if (readSets.holds(group, hash, sinceNanos, hasLocks)
-          || readSets.holdsInSpan(group, key, sinceNanos, hasLocks)) {
+      if (readSets.holds(group, hash, writer) || readSets.holdsInSpan(group, key, writer)) {
         return true;
       }
     }
-    return keys.span() != null && readSets.holdsAny(group, sinceNanos);
+    return keys.span() != null && readSets.holdsAny(group, writer);
   }
 
   /** Whether an intent is so old that requests fail instead of waiting for it. */

@@ -132,9 +132,9 @@ final class TransactionReads {
       return answer(slot, emptyPage(ReadStep.PARTIAL));
     }
     TxnRecords records = Objects.requireNonNull(state.txnRecords());
-    if (step.failsOnIntent(set.clauses.count())
-        && records.hasIntents()
-        && records.intentOn(ReadPage.keysOf(set)) != null) {
+    boolean mayFail = step.failsOnIntent(set.clauses.count()) && records.hasIntents();
+    set.lockedKey = mayFail ? records.lowestLocked(ReadPage.keysOf(set)) : null;
+    if (set.lockedKey != null) {
       return fail(slot, ErrorCause.TXN_CONFLICT.message());
     }
     long logTimeMillis = state.sessions().logTimeMillis();

@@ -40,8 +40,14 @@ final class ForwardedRequest {
   /** Of a held request: false if it fails when it meets a locked key. */
   boolean waitsForKeys;
 
-  /** Of a held PREPARE: whether its attempt has intents in other partitions. */
+  /** Of a held PREPARE: whether its attempt has other intents. */
   boolean hasLocks;
+
+  /** Of a held PREPARE: whether its attempt has an earlier slice in this partition. */
+  boolean isLaterSlice;
+
+  /** Of a held request: the lane in which it waits for keys. For a PREPARE, that is its attempt. */
+  long keyLane;
 
   /** Of a held write: it waits only for the holds of reads that began by then. */
   long delayedSinceNanos;

@@ -137,8 +137,11 @@ public final class HeldRequests {
     if (releasing || request.isCoordinated || (group.locks().isEmpty() && !isStep(request))) {
       return false;
     }
-    KeySet keys = KeySet.ofFrame(frame, offset, length);
     Line line = isStep(request) ? lines.get(group.number()) : null;
+    if (line != null && line.ofLane.containsKey(STEP_LANE) && TxnStep.sliceOf(frame, offset) > 0) {
+      return true; // an earlier slice may wait
+    }
+    KeySet keys = KeySet.ofFrame(frame, offset, length);
     return group.locks().isLocked(keys) || (line != null && line.lockWaits.isWanted(keys));
   }
 
@@ -148,7 +151,9 @@ public final class HeldRequests {
       return false;
     }
     KeySet written = KeySet.ofFrame(frame, offset, length);
-    return group.locks().isHeld(written, clock.nowNanos(), TxnStep.hasLocks(frame, offset));
+    boolean hasLocks = TxnStep.hasLocks(frame, offset);
+    boolean isLaterSlice = TxnStep.sliceOf(frame, offset) > 0;
+    return group.locks().isHeld(written, clock.nowNanos(), hasLocks, isLaterSlice);
   }
 
   /**
@@ -187,6 +192,10 @@ public final class HeldRequests {
     held.begin(request, group, read, copy);
     held.waitsForKeys = !isStep(request) || TxnStep.waits(frame, offset + TxnStep.ENTRY);
     held.hasLocks = TxnStep.hasLocks(frame, offset);
+    int slice = TxnStep.sliceOf(frame, offset);
+    held.isLaterSlice = slice > 0;
+    held.keyLane =
+        isStep(request) ? TxnStep.id(frame, offset + TxnStep.ENTRY) - slice : lane(request);
     held.delayedSinceNanos = isStep(request) ? Long.MAX_VALUE : request.startedNanos;
     line.requests.addLast(held);
     line.ofLane.put(lane(request), line.ofLane.get(lane(request)) + 1);
@@ -269,8 +278,9 @@ public final class HeldRequests {
     ForwardedRequest held = line.requests.removeFirst();
     Request request = held.request;
     LockWaits lockWaits = line.lockWaits;
-    if (!isStep(request) && (lockWaits.hasLane(lane(request)) || isPaused(group, held))) {
-      lockWaits.skip(held, lane(request));
+    if (((!isStep(request) || held.isLaterSlice) && lockWaits.hasLane(held.keyLane))
+        || (!isStep(request) && isPaused(group, held))) {
+      lockWaits.skip(held, held.keyLane);
     } else if (!hasConflict(group, lockWaits, held)) {
       takeUnlocked(group, line, held, here);
     } else {
@@ -280,7 +290,7 @@ public final class HeldRequests {
           && !(isStep(request) && group.gate().isPaused())
           && clock.nowNanos() - request.startedNanos < timeoutNanos(group, request)) {
         lockWaits.want(keysOf(held));
-        lockWaits.skip(held, lane(request));
+        lockWaits.skip(held, held.keyLane);
       } else {
         String error = blocked == null ? ErrorCause.TXN_CONFLICT.message() : blocked;
         release(line, held, (waited, _, _) -> answers.error(waited, error));
@@ -297,11 +307,11 @@ public final class HeldRequests {
     if (held.read
         || !group.locks().hasHolds()
         || !group.raft().isLeader()
-        || !group.locks().isHeld(keysOf(held), sinceNanos, held.hasLocks)) {
+        || !group.locks().isHeld(keysOf(held), sinceNanos, held.hasLocks, held.isLaterSlice)) {
       release(line, held, here);
     } else if (held.waitsForKeys && !group.gate().isPaused()) {
       held.delayedSinceNanos = sinceNanos;
-      line.lockWaits.skip(held, lane(held.request));
+      line.lockWaits.skip(held, held.keyLane);
     } else {
       release(
           line, held, (waited, _, _) -> answers.error(waited, ErrorCause.TXN_CONFLICT.message()));
@@ -314,11 +324,12 @@ public final class HeldRequests {
         && clock.nowNanos() - held.request.startedNanos < timeoutNanos(group, held.request);
   }
 
+  /** A later slice passes the waiters, because they may wait for its earlier slices. */
   private boolean hasConflict(GroupService group, LockWaits lockWaits, ForwardedRequest held) {
     return group.raft().isLeader()
         && !group.locks().isEmpty()
         && (group.locks().isLocked(keysOf(held))
-            || (isStep(held.request) && lockWaits.isWanted(keysOf(held))));
+            || (isStep(held.request) && !held.isLaterSlice && lockWaits.isWanted(keysOf(held))));
   }
 
   private KeySet keysOf(ForwardedRequest held) {

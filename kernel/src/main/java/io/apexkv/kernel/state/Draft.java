@@ -27,16 +27,16 @@ final class Draft {
   private static final int UNCHANGED = -2;
 
   private final Clauses clauses;
-  private final long[] hashes;
+  private long[] hashes;
 
   /** By clause: where its key's item is after it, in {@link #items}. */
-  private final int[] itemAfter;
+  private int[] itemAfter;
 
   /** By clause: the clause that made that item, or removed the key. */
-  private final int[] writer;
+  private int[] writer;
 
   /** By clause: whether it is the last one that changes its key. */
-  private final boolean[] isFinal;
+  private boolean[] isFinal;
 
   private final ValueRef current = new ValueRef();
   private final DraftResults results = new DraftResults();
@@ -45,6 +45,7 @@ final class Draft {
   private ByteBuffer items = ByteBuffer.allocate(0);
   private int itemsEnd;
   private int entryEnd;
+  private int failedClause;
   private long version;
   private long logTimeMillis;
   private PendingTtlReset pendingReset = PendingTtlReset.NONE;
@@ -56,12 +57,19 @@ final class Draft {
   /** The bound of all values of a {@link LongTxnEvaluator}; -1 if an entry has the bounds. */
   private int longValueBytes;
 
+  /** Null unless items change in place. */
+  private @Nullable ItemSlots slots;
+
   Draft() {
     this(new Clauses());
   }
 
   Draft(Clauses clauses) {
     this.clauses = clauses;
+    allocate();
+  }
+
+  private void allocate() {
     hashes = new long[clauses.capacity()];
     itemAfter = new int[clauses.capacity()];
     writer = new int[clauses.capacity()];
@@ -74,6 +82,11 @@ final class Draft {
     logTimeMillis = entryMillis;
     longValueBytes = maxValueBytes;
     results.begin(Integer.MAX_VALUE);
+  }
+
+  /** Lets the parsed clauses of a long transaction change their items in place. */
+  void reuseItems() {
+    slots = new ItemSlots(clauses, longValueBytes);
   }
 
   /** Runs one clause; false if it does not hold, or if the transaction must not change anything. */
@@ -117,6 +130,9 @@ final class Draft {
     String refusal =
         clauses.parse(entry, payload + LogEntry.OPERATION_PARTS, bytes, Integer.MAX_VALUE);
     Check.that(refusal == null, "a transaction in the log is well formed");
+    if (hashes.length < clauses.count()) {
+      allocate();
+    }
     return clauses;
   }
 
@@ -297,11 +313,17 @@ final class Draft {
       return false;
     }
     int value = Items.valueOffset(items, itemAfter[clause]);
-    if (keptBytes > 0) {
-      Bytes.copy(current.buffer(), current.offset(), items, value, keptBytes);
-    }
+    keep(value, keptBytes);
     Bytes.copy(clauses.buffer(), clauses.valueOffset(clause), items, value + keptBytes, ownBytes);
     return results.addNumber(version, keptBytes + ownBytes);
+  }
+
+  /** Copies the start of the current value, unless its item has changed in place. */
+  @SuppressWarnings("ReferenceEquality")
+  private void keep(int value, int bytes) {
+    if (bytes > 0 && (current.buffer() != items || current.offset() != value)) {
+      Bytes.copy(current.buffer(), current.offset(), items, value, bytes);
+    }
   }
 
   private long newExpiry(int clause) {
@@ -396,13 +418,13 @@ final class Draft {
 
   /** The value and its version stay. The key leaves its lease. */
   private boolean setExpiry(int clause, long expiresAtMillis) {
+    long changed = current.changed();
     if (!newItem(clause, true, current.length(), expiresAtMillis, Items.NO_LEASE)) {
       return false;
     }
     int item = itemAfter[clause];
-    Items.setHistory(items, item, current.created(), current.changed());
-    int value = Items.valueOffset(items, item);
-    Bytes.copy(current.buffer(), current.offset(), items, value, current.length());
+    Items.setHistory(items, item, current.created(), changed);
+    keep(Items.valueOffset(items, item), current.length());
     return results.addFound(true);
   }
 
@@ -443,21 +465,34 @@ final class Draft {
     if (isOutgrown) {
       return false;
     }
-    int item = itemsEnd;
-    items =
-        DraftResults.atLeast(
-            items, item + Items.bytes(clauses.keyLength(clause), valueLength) + 16);
+    long created = isPresent ? current.created() : version;
+    int trailerBytes =
+        lease != Items.NO_LEASE ? 2 * Long.BYTES : expiresAtMillis != Items.NEVER ? Long.BYTES : 0;
+    int item = place(clause, Items.bytes(clauses.keyLength(clause), valueLength) + trailerBytes);
     int key = clauses.keyOffset(clause);
     Items.begin(items, item, clauses.buffer(), key, clauses.keyLength(clause), valueLength);
-    Items.setHistory(items, item, isPresent ? current.created() : version, version);
+    Items.setHistory(items, item, created, version);
     if (lease == Items.NO_LEASE) {
       Items.setExpiry(items, item, expiresAtMillis);
     } else {
       Items.setLease(items, item, lease, expiresAtMillis);
     }
-    itemsEnd += Items.bytes(items, item);
+    Check.that(item + Items.bytes(items, item) <= itemsEnd, "an item stays in its place");
     change(clause, item);
     return true;
+  }
+
+  /**
+   * Where a clause's item of this size begins: over its key's last one if it fits, or at the end.
+   */
+  private int place(int clause, int bytes) {
+    int item = itemAfter[clause];
+    if (slots == null || item < 0 || !slots.reuse(writer[clause], clause, item + bytes)) {
+      item = itemsEnd;
+      itemsEnd = slots == null ? item + bytes : slots.add(clause, item + bytes);
+      items = DraftResults.atLeast(items, itemsEnd);
+    }
+    return item;
   }
 
   private void change(int clause, int item) {
@@ -469,6 +504,7 @@ final class Draft {
 
   private boolean abort(int status, int clause) {
     results.abort(status, clause);
+    failedClause = clause;
     return false;
   }
 
@@ -528,6 +564,11 @@ final class Draft {
 
   int resultsLength() {
     return results.length();
+  }
+
+  /** After an abort: the clause that has caused it. */
+  int failedClause() {
+    return failedClause;
   }
 
   int resultsBound() {

@@ -28,6 +28,20 @@ public final class LockTable<T> {
     return owners.size();
   }
 
+  /** The lowest of these keys that is locked, or null. */
+  @Nullable
+  ByteBuffer lowestOf(KeySet wanted) {
+    if (wanted.span() != null) {
+      return ownerOf(wanted) == null ? null : owners.ceilingKey(wanted.span().lower());
+    }
+    ByteBuffer lowest = null;
+    for (ByteBuffer key : wanted.keys()) {
+      boolean isLower = lowest == null || KeySpan.compare(key, lowest) < 0;
+      lowest = isLower && owners.containsKey(key) ? key : lowest;
+    }
+    return lowest;
+  }
+
   /** The owner of any of these keys, or null. */
   public @Nullable T ownerOf(KeySet wanted) {
     KeySpan span = wanted.span();

@@ -72,7 +72,8 @@ public final class LongTransaction {
             entry.getInt(fields + LongTxn.CLAUSES_BYTES),
             entry.getInt(EntryCodec.HEADER_BYTES + MAX_VALUE),
             version,
-            EntryCodec.logTimeMillis(entry, 0));
+            EntryCodec.logTimeMillis(entry, 0),
+            (EntryCodec.flags(entry, 0) & EntryCodec.REUSES_ITEMS) != 0);
   }
 
   /** The payload of the entry for a client's well-formed payload. */

@@ -40,7 +40,8 @@ final class LongTxnEvaluator {
       int clausesBytes,
       int maxValueBytes,
       long version,
-      long logTimeMillis) {}
+      long logTimeMillis,
+      boolean reusesItems) {}
 
   private final Engine engine;
   private final Placement placement;
@@ -130,6 +131,9 @@ final class LongTxnEvaluator {
     }
     if (clauses.readsLength()) {
       return refuse("UNSUPPORTED: a LONG_TXN reads no lengths; use GET");
+    }
+    if (parameters.reusesItems) {
+      draft.reuseItems();
     }
     pins =
         new ClausePins(

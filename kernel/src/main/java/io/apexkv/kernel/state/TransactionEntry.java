@@ -46,6 +46,9 @@ public final class TransactionEntry {
   /** What a key takes besides its item: its places in the table and in the tree, and padding. */
   private static final int KEY_BYTES = 60;
 
+  /** The bound of the value that an INCR makes. */
+  public static final int COUNTER_BYTES = Decimal.MOST_BYTES;
+
   private static final int LAST_FIELDS_BYTES = 8;
 
   /** The most that is assumed of a value on disk. An entry is padded to what it may return. */
@@ -53,13 +56,13 @@ public final class TransactionEntry {
 
   private final int maxValueBytes;
   private final Clauses clauses = new Clauses();
-  private final long[] hashes = new long[Clauses.MOST];
-  private final int[] storedLengths = new int[Clauses.MOST];
+  private long[] hashes = new long[Clauses.MOST];
+  private int[] storedLengths = new int[Clauses.MOST];
 
   /** By clause: what its value may have if it is on disk; else 0. */
-  private final int[] guessedLengths = new int[Clauses.MOST];
+  private int[] guessedLengths = new int[Clauses.MOST];
 
-  private final int[] bounds = new int[Clauses.MOST];
+  private int[] bounds = new int[Clauses.MOST];
   private final ValueRef value = new ValueRef();
   private ByteBuffer payload = ByteBuffer.allocate(0);
   private int clausesOffset;
@@ -71,7 +74,7 @@ public final class TransactionEntry {
   private int renewalBytes;
 
   /** The sizes of the slots that the transaction may need. */
-  private final int[] slotBytes = new int[Clauses.MOST + 1];
+  private int[] slotBytes = new int[Clauses.MOST + 1];
 
   private int slots;
 
@@ -123,7 +126,16 @@ public final class TransactionEntry {
     if (refusal != null) {
       return refusal;
     }
-    int excessBytes = unpaddedBytes() - mostPayloadBytes();
+    if (hashes.length < clauses.capacity()) {
+      hashes = new long[clauses.capacity()];
+      storedLengths = new int[hashes.length];
+      guessedLengths = new int[hashes.length];
+      bounds = new int[hashes.length];
+      slotBytes = new int[hashes.length + 1];
+    }
+    // More clauses reach the log only as intents, which are shorter.
+    int excessBytes =
+        unpaddedBytes(Math.min(clauses.count(), Clauses.MOST), length) - mostPayloadBytes();
     if (excessBytes > 0) {
       return "TOO_LARGE: this transaction may have "
           + (length - excessBytes)
@@ -154,8 +166,17 @@ public final class TransactionEntry {
     return TxnRecords.INTENT_HEAD_BYTES + unpaddedBytes();
   }
 
+  /** The size of the intent that would store so many clauses of this total size. */
+  public static long intentBytes(int count, long bytes) {
+    return TxnRecords.INTENT_HEAD_BYTES + unpaddedBytes(count, 0) + bytes;
+  }
+
   private int unpaddedBytes() {
-    return LogEntry.OPERATION_PARTS + bodyBytes() + 4 * clauses.count() + LAST_FIELDS_BYTES;
+    return unpaddedBytes(clauses.count(), bodyBytes());
+  }
+
+  private static int unpaddedBytes(int count, int bodyBytes) {
+    return LogEntry.OPERATION_PARTS + bodyBytes + 4 * count + LAST_FIELDS_BYTES;
   }
 
   private int bodyBytes() {

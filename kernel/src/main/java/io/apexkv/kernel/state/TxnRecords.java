@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  *
  * <pre>
  *   intent     preparedMillis u64 · firstExpiryMillis u64 · the PREPARE's payload without padding
- *   receipt    RECEIPT_TAG u32 · coordinator u32 · RESULTS
+ *   receipt    RECEIPT_TAG u32 · slice u16 · coordinator u16 · RESULTS
  *   decision   see {@link TxnDecision}
  * </pre>
  *
@@ -46,7 +46,10 @@ public final class TxnRecords {
 
   /** A participant's intent, or its receipt, which has no keys. */
   public static final class Part {
+    /** The attempt's id plus the number of the {@link #slice}. */
     public final long id;
+
+    public final int slice;
     public final long coordinator;
     public final List<ByteBuffer> keys;
     private final long firstExpiryMillis;
@@ -57,8 +60,10 @@ public final class TxnRecords {
     /** Whether this node awaits an answer about it. Not replicated. */
     public boolean isResolving;
 
-    private Part(long id, long coordinator, List<ByteBuffer> keys, long firstExpiryMillis) {
+    private Part(
+        long id, int slice, long coordinator, List<ByteBuffer> keys, long firstExpiryMillis) {
       this.id = id;
+      this.slice = slice;
       this.coordinator = coordinator;
       this.keys = keys;
       this.firstExpiryMillis = firstExpiryMillis;
@@ -89,6 +94,11 @@ public final class TxnRecords {
   /** The intent on any of these keys, or null. */
   public @Nullable Part intentOn(KeySet keys) {
     return locks.ownerOf(keys);
+  }
+
+  /** The lowest of these keys that has an intent, or null. */
+  public @Nullable ByteBuffer lowestLocked(KeySet keys) {
+    return locks.lowestOf(keys);
   }
 
   public void forEachPart(Consumer<Part> visitor) {
@@ -143,7 +153,8 @@ public final class TxnRecords {
       locks.unlock(intent.keys);
     }
     ByteBuffer value = ByteBuffer.allocate(RECEIPT_HEAD_BYTES + length);
-    value.putInt(RECEIPT_TAG).putInt((int) coordinator);
+    value.putInt(RECEIPT_TAG).putShort((short) (intent == null ? 0 : intent.slice));
+    value.putShort((short) coordinator);
     put(PART, id, value.put(RECEIPT_HEAD_BYTES, results, 0, length), version);
     return value;
   }
@@ -210,11 +221,18 @@ public final class TxnRecords {
           KeySet.ofEntry(value, INTENT_HEAD_BYTES, value.capacity() - INTENT_HEAD_BYTES).keys();
       Part intent =
           new Part(
-              id, TxnStep.coordinator(value, INTENT_HEAD_BYTES), keys, value.getLong(Long.BYTES));
+              id,
+              TxnStep.slice(value, INTENT_HEAD_BYTES),
+              TxnStep.coordinator(value, INTENT_HEAD_BYTES),
+              keys,
+              value.getLong(Long.BYTES));
       parts.put(id, intent);
       locks.lock(keys, intent);
     } else if (kind == PART) {
-      parts.put(id, new Part(id, value.getInt(Integer.BYTES), List.of(), Items.NEVER));
+      int slice = value.getChar(Integer.BYTES);
+      parts.put(
+          id,
+          new Part(id, slice, value.getChar(Integer.BYTES + Short.BYTES), List.of(), Items.NEVER));
     } else {
       TxnDecision decision = TxnDecision.decode(value, 0, value.capacity());
       decisions.put(id, decision);

@@ -125,7 +125,7 @@ final class TxnStepEntries implements EntryHandler {
       }
       byte status = draft.results().get(0);
       vote.put(status).put(ResultCodes.isAbort(status) ? draft.results().get(1) : 0);
-      vote.putInt(draft.resultsLength());
+      vote.putInt(ResultCodes.isAbort(status) ? draft.failedClause() : draft.resultsLength());
       expiryMillis = Math.min(expiryMillis, firstDraftedExpiryMillis());
     }
     Clauses clauses = draft.clauses();

@@ -47,13 +47,22 @@ final class CommitPhase implements PendingTxn.Phase {
     receipts = new ByteBuffer[decision.groups().length];
     for (int i = 0; i < receipts.length; i++) {
       int participant = i;
-      if (ownReceipt != null && decision.groups()[i] == txn.group) {
+      if (ownReceipt != null && isOwn(i)) {
         receipts[i] = ownReceipt;
         receiptCount++;
       } else {
         unsent.add(() -> commit(participant));
       }
     }
+  }
+
+  private long recordOf(int participant) {
+    return txn.id + TxnDecision.sliceOf(decision.groups(), participant);
+  }
+
+  /** Whether a participant is the one that FUSED commits, and whose receipt COMPLETE removes. */
+  private boolean isOwn(int participant) {
+    return decision.groups()[participant] == txn.group && recordOf(participant) == txn.id;
   }
 
   @Override
@@ -71,7 +80,12 @@ final class CommitPhase implements PendingTxn.Phase {
   private void commit(int participant) {
     ByteBuffer status = ByteBuffer.allocate(1).put(0, (byte) decision.status());
     calls.send(
-        txn.frame(TxnStep.COMMIT, decision.groups()[participant], status),
+        TxnStep.frame(
+            TxnStep.COMMIT,
+            decision.groups()[participant],
+            txn.group,
+            recordOf(participant),
+            status),
         reply -> committed(participant, reply));
   }
 
@@ -111,9 +125,9 @@ final class CommitPhase implements PendingTxn.Phase {
       unsent.add(this::complete);
       return;
     }
-    for (long group : decision.groups()) {
-      if (group != txn.group) {
-        calls.release(group, txn.group, txn.id);
+    for (int i = 0; i < receipts.length; i++) {
+      if (!isOwn(i)) {
+        calls.release(decision.groups()[i], txn.group, recordOf(i));
       }
     }
     answerIfDone();

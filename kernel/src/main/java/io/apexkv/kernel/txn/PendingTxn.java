@@ -24,7 +24,7 @@ final class PendingTxn {
   /** How long a transaction continues after its request has timed out. */
   private static final long RETRY_GRACE_NANOS = 1_000_000_000;
 
-  /** Up to this many participants, preparing one by one costs less than another abort. */
+  /** Up to this many partitions, preparing one by one costs less than another abort. */
   private static final int NARROW = 4;
 
   final long group;
@@ -50,7 +50,7 @@ final class PendingTxn {
 
   long reservedBytes;
 
-  /** The participants at which PREPARE queues for locked keys. */
+  /** The participants at which PREPARE queues for locked keys: all or none of a partition. */
   final BitSet contended = new BitSet();
 
   /**
@@ -107,7 +107,7 @@ final class PendingTxn {
 
   /** Queues at all participants from now on, if they are few or over a third are contended. */
   void expectConflicts(TxnPlan plan) {
-    if (plan.groups.length <= NARROW || 3 * contended.cardinality() > plan.groups.length) {
+    if (plan.partitions <= NARROW || 3 * contended.cardinality() > plan.groups.length) {
       contended.set(0, plan.groups.length);
     }
   }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.state.TxnRecords;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.txn.StepCalls.Reply;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
@@ -17,14 +18,18 @@ import java.util.function.Consumer;
 /**
  * One attempt to lock a transaction's keys, and to store its decision.
  *
- * <p>Participants are prepared in ascending batches. A batch ends at the next participant where the
- * transaction has had a conflict. Only that PREPARE queues for locked keys; the others fail. So
- * there is no deadlock, and each conflict removes one cause of aborts.
+ * <p>Participants are prepared in ascending batches. A batch ends at the next partition where the
+ * transaction has had a conflict. Only its PREPAREs queue for locked keys; the others fail. So
+ * there is no deadlock, and each conflict removes one cause of aborts. The leader keeps a
+ * partition's queued slices in order, so they need no round trip each.
  *
  * <p>An uncontended first attempt prepares the coordinator last, with {@link TxnStep#FUSED}. That
  * breaks the ascending order, so none of its steps queues.
  */
 final class PreparePhase implements PendingTxn.Phase {
+
+  /** Beyond this, a round trip costs little, and the decision might not fit into FUSED. */
+  private static final int MAX_FUSED_CLAUSES = 1024;
 
   private final TxnCoordinator coordinator;
   private final StepCalls calls;
@@ -56,7 +61,7 @@ final class PreparePhase implements PendingTxn.Phase {
     calls = coordinator.calls;
     id = txn.id;
     votes = new ByteBuffer[plan.groups.length];
-    fuses = txn.mayFuse && txn.contended.isEmpty();
+    fuses = txn.mayFuse && txn.contended.isEmpty() && plan.clauses() <= MAX_FUSED_CLAUSES;
     txn.mayFuse = false;
   }
 
@@ -69,27 +74,30 @@ final class PreparePhase implements PendingTxn.Phase {
 
   void prepareNextBatch() {
     Check.that(sentCount == voteCount, "queued locks are taken in ascending order");
-    if (fuses && sentCount == 0) {
-      for (; sentCount < votes.length - 1; sentCount++) {
-        prepare(sentCount < plan.coordinator ? sentCount : sentCount + 1);
-      }
-      return;
-    }
-    if (fuses) {
+    if (fuses && sentCount == votes.length - 1) {
       sentCount++;
       fuse();
       return;
     }
     int contended = txn.contended.nextSetBit(sentCount);
-    int end = contended < 0 ? votes.length : contended + 1;
-    while (sentCount < end) {
-      prepare(sentCount++);
+    int end = contended < 0 ? votes.length - (fuses ? 1 : 0) : plan.nextPartition(contended);
+    boolean isSliced = votes.length > plan.partitions || plan.clauses() > Clauses.MOST;
+    for (int bytes = 0; sentCount < end && (!isSliced || bytes <= coordinator.batchBytes()); ) {
+      int participant = fuses && sentCount >= plan.coordinator ? sentCount + 1 : sentCount;
+      sentCount++;
+      bytes += plan.parts[participant].capacity();
+      prepare(participant);
     }
   }
 
   private void prepare(int participant) {
     ByteBuffer frame =
-        txn.frame(TxnStep.PREPARE, plan.groups[participant], plan.parts[participant]);
+        TxnStep.prepare(
+            plan.groups[participant],
+            plan.slice(participant),
+            txn.group,
+            id,
+            plan.parts[participant]);
     boolean queues = txn.contended.get(participant);
     Check.that(!(queues && fuses), "only an attempt in ascending order queues for locks");
     if (voteCount > 0 || (queues && participant > 0)) {
@@ -144,8 +152,9 @@ final class PreparePhase implements PendingTxn.Phase {
   }
 
   private void release(int participant) {
+    long record = id + plan.slice(participant);
     send(
-        TxnStep.frame(TxnStep.RELEASE, plan.groups[participant], txn.group, id, KeySpan.OPEN),
+        TxnStep.frame(TxnStep.RELEASE, plan.groups[participant], txn.group, record, KeySpan.OPEN),
         _ -> {});
   }
 
@@ -167,7 +176,7 @@ final class PreparePhase implements PendingTxn.Phase {
       release(participant);
     }
     if (ErrorCause.TXN_CONFLICT.matches(reply.error()) && !txn.contended.get(participant)) {
-      txn.contended.set(participant);
+      txn.contended.set(participant - plan.slice(participant), plan.nextPartition(participant));
       txn.expectConflicts(plan);
       retriesAtOnce = true;
     }

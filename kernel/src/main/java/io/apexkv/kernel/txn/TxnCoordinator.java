@@ -43,6 +43,9 @@ public final class TxnCoordinator {
   /** What each participant adds to that. */
   private static final int PARTICIPANT_BYTES = 512;
 
+  /** What each clause of a wide transaction adds: its place in the {@link KeyQueues}. */
+  private static final int CLAUSE_BYTES = 192;
+
   final StepCalls calls;
   final KeyQueues queues = new KeyQueues();
 
@@ -82,9 +85,17 @@ public final class TxnCoordinator {
     placement = config.placement();
   }
 
-  /** Runs a client's transaction, whose first key is in a group that this node leads. */
+  /**
+   * Runs a client's transaction, whose first key is in a group that this node leads.
+   *
+   * @param maySlice whether the cluster's level has slices
+   */
   public void begin(
-      Request request, GroupService group, TxnDecision.Command command, Clauses clauses) {
+      Request request,
+      GroupService group,
+      TxnDecision.Command command,
+      Clauses clauses,
+      boolean maySlice) {
     PendingTxn earlier = byCommand.get(command.hash());
     if (earlier != null
         && earlier.command.session() == command.session()
@@ -93,8 +104,9 @@ public final class TxnCoordinator {
       return;
     }
     PendingTxn txn = new PendingTxn(group, command);
-    TxnPlan plan = new TxnPlan(clauses, placement);
+    TxnPlan plan = new TxnPlan(clauses, placement, maySlice ? new Slicer(config) : null);
     int bytes = request.bytes + PARTICIPANT_BYTES * plan.groups.length;
+    bytes += CLAUSE_BYTES * Math.max(0, clauses.count() - Clauses.MOST);
     // The rest of MAX_BYTES is left for results, so that admitted transactions can finish.
     int limitBytes = Math.max(bytes, config.knobs().get(Knob.TXN_COORDINATOR_BYTES));
     if (!reserve(txn, bytes, limitBytes)) {
@@ -144,11 +156,12 @@ public final class TxnCoordinator {
   @Nullable
   String reserveResults(PendingTxn txn, TxnDecision decision) {
     int maxBytes = config.limits().maxValueBytes() - TxnRecords.RECEIPT_HEAD_BYTES;
-    if (decision.resultBytes() > maxBytes) {
+    int bytes = Math.max(decision.resultBytes(), decision.encodedBytes());
+    if (bytes > maxBytes) {
       return "TOO_LARGE: a cross-partition transaction returns at most "
           + maxBytes
           + " bytes, this one "
-          + decision.resultBytes()
+          + bytes
           + "; split it";
     }
     return reserve(txn, decision.resultBytes(), MAX_BYTES) ? null : OVERLOADED;
@@ -231,6 +244,11 @@ public final class TxnCoordinator {
     return byAttempt.isEmpty() && calls.isIdle()
         ? Long.MAX_VALUE
         : Math.max(nextTickNanos, clock.nowNanos());
+  }
+
+  /** The size at which a batch of slices ends, so that it fits the buffers of a link. */
+  int batchBytes() {
+    return config.limits().maxValueBytes() / 2;
   }
 
   long nowNanos() {

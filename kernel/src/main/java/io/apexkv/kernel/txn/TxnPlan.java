@@ -1,5 +1,6 @@
 package io.apexkv.kernel.txn;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.Placement;
@@ -10,56 +11,70 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
-/** A transaction's clauses, split by partition. It combines the votes as one partition would. */
+/**
+ * A transaction's clauses, split by partition, and further into {@linkplain Slicer slices}. It
+ * combines the votes as one partition would.
+ */
 final class TxnPlan {
 
   /** What a fused commit allows for the result of a GET. A longer one costs another commit. */
   private static final int FUSED_GET_BYTES = 4096;
 
-  /** The participants, ascending. Arrays "by participant" have this order. */
+  /** The participants' groups, ascending. Arrays "by participant" have this order. */
   final long[] groups;
 
   /** By participant: its clauses. */
   final ByteBuffer[] parts;
 
   // By clause: its participant, its position in that part, and its section.
-  private final byte[] owners;
-  private final byte[] positions;
+  private final short[] owners;
+  private final short[] positions;
   private final byte[] sections;
 
-  /** The participant that has the first key. */
+  /** The number of different groups. */
+  final int partitions;
+
+  /** The first slice of the group that has the first key. */
   final int coordinator;
 
   /** A guess at the size of that participant's results, in the longer branch. */
   final int coordinatorResultBytes;
 
-  TxnPlan(Clauses clauses, Placement placement) {
+  /**
+   * @param slicer null if each partition must be one participant
+   */
+  TxnPlan(Clauses clauses, Placement placement, @Nullable Slicer slicer) {
     int count = clauses.count();
-    owners = new byte[count];
-    positions = new byte[count];
+    owners = new short[count];
+    positions = new short[count];
     sections = new byte[count];
     TreeMap<Long, List<Integer>> byGroup = new TreeMap<>();
     for (int i = 0; i < count; i++) {
-      long group = placement.groupOf(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
-      List<Integer> part = byGroup.computeIfAbsent(group, _ -> new ArrayList<>());
-      positions[i] = (byte) part.size();
       sections[i] = (byte) clauses.section(i);
-      part.add(i);
+      byGroup.computeIfAbsent(groupOf(clauses, i, placement), _ -> new ArrayList<>()).add(i);
     }
-    groups = new long[byGroup.size()];
+    partitions = byGroup.size();
+    List<List<Integer>> slices = new ArrayList<>();
+    byGroup.forEach(
+        (group, part) ->
+            slices.addAll(
+                slicer == null || clauses.hasLeaseGuard()
+                    ? List.of(part)
+                    : slicer.cut(clauses, group, part)));
+    groups = new long[slices.size()];
     parts = new ByteBuffer[groups.length];
     for (int owner = 0; owner < groups.length; owner++) {
-      Map.Entry<Long, List<Integer>> part = byGroup.pollFirstEntry();
-      groups[owner] = part.getKey();
-      parts[owner] = clauses.copy(part.getValue());
-      for (int clause : part.getValue()) {
-        owners[clause] = (byte) owner;
+      List<Integer> slice = slices.get(owner);
+      groups[owner] = groupOf(clauses, slice.getFirst(), placement);
+      parts[owner] = clauses.copy(slice);
+      for (int position = 0; position < slice.size(); position++) {
+        owners[slice.get(position)] = (short) owner;
+        positions[slice.get(position)] = (short) position;
       }
     }
-    coordinator = owners[0];
+    coordinator = owners[0] - slice(owners[0]);
     int[] bytes = new int[Clauses.ELSE + 1];
     for (int i = 0; i < count; i++) {
       if (owners[i] == coordinator) {
@@ -68,6 +83,29 @@ final class TxnPlan {
       }
     }
     coordinatorResultBytes = 1 + Math.max(bytes[Clauses.THEN], bytes[Clauses.ELSE]);
+  }
+
+  private static long groupOf(Clauses clauses, int clause, Placement placement) {
+    return placement.groupOf(
+        clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
+  }
+
+  int clauses() {
+    return owners.length;
+  }
+
+  /** The number of a participant's slice within its group. */
+  int slice(int participant) {
+    return TxnDecision.sliceOf(groups, participant);
+  }
+
+  /** The first participant of the next group; after the last group, their count. */
+  int nextPartition(int participant) {
+    int next = participant + 1;
+    while (next < groups.length && groups[next] == groups[participant]) {
+      next++;
+    }
+    return next;
   }
 
   /** The decision if the coordinator, whose vote is missing, has no objection. */
@@ -89,14 +127,15 @@ final class TxnPlan {
     }
     int status = holds ? ResultCodes.THEN_RAN : ResultCodes.ELSE_RAN;
     int branch = ResultCodes.branchOf(status);
-    byte[] order = new byte[owners.length];
+    short[] order = new short[owners.length];
     int operations = 0;
     for (int i = 0; i < owners.length; i++) {
       ByteBuffer vote = votes[owners[i]];
       int row = sections[i] * TxnStep.VOTE_ROW_BYTES;
-      boolean fails = ResultCodes.isAbort(vote.get(row)) && vote.get(row + 1) == positions[i];
+      int failed = clauses() > Clauses.MOST ? vote.getInt(row + 2) : vote.get(row + 1);
+      boolean fails = ResultCodes.isAbort(vote.get(row)) && failed == positions[i];
       if (fails && (sections[i] == Clauses.IF || sections[i] == branch)) {
-        return new TxnDecision(command, vote.get(row), i, 2, groups, new byte[0]);
+        return new TxnDecision(command, vote.get(row), i, 2, groups, new short[0]);
       }
       if (sections[i] == branch) {
         order[operations++] = owners[i];

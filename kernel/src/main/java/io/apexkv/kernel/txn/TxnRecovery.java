@@ -74,8 +74,9 @@ public final class TxnRecovery {
 
   private void resolve(long group, TxnRecords.Part part) {
     part.isResolving = true;
+    long attempt = part.id - part.slice;
     coordinator.calls.send(
-        TxnStep.frame(TxnStep.RESOLVE, part.coordinator, part.coordinator, part.id, KeySpan.OPEN),
+        TxnStep.frame(TxnStep.RESOLVE, part.coordinator, part.coordinator, attempt, KeySpan.OPEN),
         reply -> {
           if (reply.code() == ClientAnswer.NOT_FOUND) {
             coordinator.calls.send(

@@ -32,6 +32,9 @@ public final class ReadSet {
   /** How many clauses the next page may cover. It shrinks if they are too large or too slow. */
   public int pageClauses;
 
+  /** The lowest of its keys on which its last step has met an intent. */
+  public @Nullable ByteBuffer lockedKey;
+
   final long id;
   final long group;
   final long[] hashes;

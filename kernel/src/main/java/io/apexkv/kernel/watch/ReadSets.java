@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ReadStep;
 import java.nio.ByteBuffer;
@@ -27,6 +28,14 @@ public final class ReadSets {
 
   /** Less than the second after which a leader refuses a client library's write. */
   private static final long MAX_HOLD_NANOS = 750_000_000;
+
+  /**
+   * A write that holds may delay.
+   *
+   * @param hasLocks whether it is a PREPARE whose attempt has other intents
+   * @param sliceStart its lowest key, if some of these are in the same partition
+   */
+  public record Writer(long sinceNanos, boolean hasLocks, @Nullable ByteBuffer sliceStart) {}
 
   /** A set with a key, and the last clause that names it. */
   private record Reader(ReadSet set, int clause) {}
@@ -173,11 +182,11 @@ public final class ReadSets {
     return !holdsByGroup.isEmpty() && holdsByGroup.containsKey(group);
   }
 
-  /** Whether a hold on a key delays a writer that has waited since this time. */
-  public boolean holds(long group, long hash, long sinceNanos, boolean hasLocks) {
+  /** Whether a hold on a key delays a writer. */
+  public boolean holds(long group, long hash, Writer writer) {
     List<Reader> readers = byHash.get(hash);
     for (int i = 0; readers != null && i < readers.size(); i++) {
-      if (delays(readers.get(i).set, group, sinceNanos, hasLocks)) {
+      if (delays(readers.get(i).set, group, writer)) {
         return true;
       }
     }
@@ -185,9 +194,9 @@ public final class ReadSets {
   }
 
   /** Like {@link #holds}, for the spans. The key fills its buffer. */
-  public boolean holdsInSpan(long group, ByteBuffer key, long sinceNanos, boolean hasLocks) {
+  public boolean holdsInSpan(long group, ByteBuffer key, Writer writer) {
     for (ReadSet set : spansOf(group)) {
-      if (delays(set, group, sinceNanos, hasLocks) && set.hasInSpan(key, 0, key.capacity())) {
+      if (delays(set, group, writer) && set.hasInSpan(key, 0, key.capacity())) {
         return true;
       }
     }
@@ -195,9 +204,9 @@ public final class ReadSets {
   }
 
   /** Like {@link #holds}, for a writer that may change any key. */
-  public boolean holdsAny(long group, long sinceNanos) {
+  public boolean holdsAny(long group, Writer writer) {
     for (int i = byId.first(); i >= 0; i = byId.next(i)) {
-      if (delays(byId.valueAt(i), group, sinceNanos, /* hasLocks= */ false)) {
+      if (delays(byId.valueAt(i), group, writer)) {
         return true;
       }
     }
@@ -205,11 +214,19 @@ public final class ReadSets {
   }
 
   /** A writer passes the holds that began after it, so a stream of readers cannot starve it. */
-  private boolean delays(ReadSet set, long group, long sinceNanos, boolean hasLocks) {
+  private boolean delays(ReadSet set, long group, Writer writer) {
     return set.group == group
-        && (hasLocks ? set.hold == ReadStep.Hold.FIRM : set.hold != ReadStep.Hold.NONE)
-        && set.heldSinceNanos <= sinceNanos
-        && clock.nowNanos() - sinceNanos < holdNanos;
+        && (writer.hasLocks ? set.hold == ReadStep.Hold.FIRM : set.hold != ReadStep.Hold.NONE)
+        && !mayWaitFor(set, writer)
+        && set.heldSinceNanos <= writer.sinceNanos
+        && clock.nowNanos() - writer.sinceNanos < holdNanos;
+  }
+
+  /** Slices lock in ascending order, so the owner of a key can wait only for slices above it. */
+  private static boolean mayWaitFor(ReadSet set, Writer writer) {
+    return writer.sliceStart != null
+        && set.lockedKey != null
+        && KeySpan.compare(set.lockedKey, writer.sliceStart) < 0;
   }
 
   /** Ends the holds and sets whose coordinators have become silent. */

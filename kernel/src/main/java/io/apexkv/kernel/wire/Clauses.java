@@ -3,6 +3,7 @@ package io.apexkv.kernel.wire;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
@@ -18,8 +19,16 @@ import java.util.Objects;
  */
 public final class Clauses {
 
-  /** Most clauses of a transaction. */
+  /** Most clauses of a transaction within one partition. */
   public static final int MOST = 64;
+
+  /** Most clauses of a transaction across partitions. */
+  public static final int MOST_ACROSS = 1 << 14;
+
+  /** The error for a TXN that has more than it may. */
+  public static final String TOO_MANY =
+      "TOO_LARGE: a transaction has at most 64 comparisons and operations, or 16384 if it spans"
+          + " partitions and has no LEASE; split it";
 
   /** The section of the comparisons. */
   public static final int IF = 0;
@@ -38,23 +47,29 @@ public final class Clauses {
   private static final int VALUE_LENGTH = 10;
   private static final int VALUE = 14;
 
-  private final int[] starts;
-  private final ClauseKind[] kinds;
+  private final int maxCount;
+  private int[] starts;
+  private ClauseKind[] kinds;
 
-  /** Only for more than {@link #MOST}: by a key's hash, 1 + the last clause that had it. */
+  /** Only for a {@link LongTxn}: by a key's hash, 1 + the last clause that had it. */
   private final int[] lastOfKey;
 
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private int count;
   private int leaseGuard;
 
-  /** Room for {@link #MOST} clauses. */
+  /** Room for {@link #MOST} clauses, which grows to {@link #MOST_ACROSS}. */
   public Clauses() {
-    this(MOST);
+    this(MOST, MOST_ACROSS);
   }
 
   /** Room for the clauses of a {@link LongTxn}. Such an instance is used only once. */
   public Clauses(int most) {
+    this(most, most);
+  }
+
+  private Clauses(int most, int maxCount) {
+    this.maxCount = maxCount;
     starts = new int[most];
     kinds = new ClauseKind[most];
     lastOfKey = new int[most > MOST ? Integer.highestOneBit(2 * most - 1) * 2 : 0];
@@ -81,10 +96,16 @@ public final class Clauses {
     leaseGuard = -1;
     int end = offset + length;
     for (int at = offset; at < end; at = valueOffset(count) + valueLength(count++)) {
+      if (count == maxCount) {
+        return maxCount == MOST_ACROSS
+            ? TOO_MANY
+            : "TOO_LARGE: a transaction has at most "
+                + maxCount
+                + " comparisons and operations; split it";
+      }
       if (count == capacity()) {
-        return "TOO_LARGE: a transaction has at most "
-            + capacity()
-            + " comparisons and operations; split it";
+        starts = Arrays.copyOf(starts, 2 * count);
+        kinds = Arrays.copyOf(kinds, 2 * count);
       }
       starts[count] = at;
       String refusal = fits(end - at) ? sizeProblem(maxValueBytes) : malformed("is cut short");
@@ -197,6 +218,11 @@ public final class Clauses {
     return false;
   }
 
+  /** Whether it has a LEASE, on which its PUT_LEASEDs depend. */
+  public boolean hasLeaseGuard() {
+    return leaseGuard >= 0;
+  }
+
   /** Whether any clause asks for a {@link ClauseKind#LENGTH}. */
   public boolean readsLength() {
     for (int i = 0; i < count; i++) {
@@ -271,8 +297,8 @@ public final class Clauses {
   }
 
   /**
-   * The last clause before this one that has the same key and section; -1 if there is none. With
-   * room for more than {@link #MOST}, ask once for each clause of a section, in their order.
+   * The last clause before this one that has the same key and section; -1 if there is none. In a
+   * {@link LongTxn}, ask once for each clause of a section, in their order.
    *
    * @param hashes of the keys, by clause, at least up to this one
    */
@@ -322,7 +348,7 @@ public final class Clauses {
     return part;
   }
 
-  private int bytesOf(int clause) {
+  public int bytesOf(int clause) {
     return FIXED_BYTES + keyLength(clause) + valueLength(clause);
   }
 }

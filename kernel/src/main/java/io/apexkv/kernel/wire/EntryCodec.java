@@ -82,6 +82,12 @@ public final class EntryCodec {
   /** A flag of a JUMP: unfinished imports may have lost keys, and are dropped. */
   public static final int DROPS_IMPORTS = 16;
 
+  /** A flag of a step of two-phase commit: it names a later slice, or has a wide decision. */
+  public static final int SLICED = 32;
+
+  /** The same flag of a LONG_TXN: a value that clauses extend counts once toward its limit. */
+  public static final int REUSES_ITEMS = SLICED;
+
   /** All flags that level 4 has. */
   public static final int FLAGS_OF_LEVEL_4 = 31;
 
@@ -161,7 +167,7 @@ public final class EntryCodec {
 
   private static int allowedFlags(int kind) {
     return switch (kind) {
-      case COMMAND -> KEEPS_LEASE_TIME | NAMES_LEASES | NEEDS_SYNC;
+      case COMMAND -> KEEPS_LEASE_TIME | NAMES_LEASES | SLICED | NEEDS_SYNC;
       case JUMP -> ENDS_OUTAGE | DROPS_IMPORTS;
       case NOOP -> ENDS_OUTAGE;
       default -> 0;

@@ -9,11 +9,12 @@ import java.nio.ByteBuffer;
  *
  * @param status the branch to run, or why none runs: see {@link ResultCodes}
  * @param resultBytes at least the size of the merged results
- * @param groups the participants, ascending
+ * @param failedClause the lowest byte of its number
+ * @param groups the participants, ascending; a group is repeated for each of its slices
  * @param owners for each operation of the branch, its participant's position in {@code groups}
  */
 public record TxnDecision(
-    Command command, int status, int failedClause, int resultBytes, long[] groups, byte[] owners) {
+    Command command, int status, int failedClause, int resultBytes, long[] groups, short[] owners) {
 
   /** A client's command. Session 0 means that it has no session. */
   public record Command(long session, long number, long lowestUnanswered) {
@@ -32,14 +33,49 @@ public record TxnDecision(
 
   private static final int FIXED_BYTES = 3 * Long.BYTES + Integer.BYTES + 3;
 
+  /** The number of a participant's slice within its group. */
+  public static int sliceOf(long[] groups, int participant) {
+    int first = participant;
+    while (first > 0 && groups[first - 1] == groups[participant]) {
+      first--;
+    }
+    return participant - first;
+  }
+
+  /** Whether it needs the encoding of level 5, in which counts and owners have two bytes. */
+  public boolean isWide() {
+    boolean isWide = groups.length > Clauses.MOST || owners.length > Clauses.MOST;
+    for (int i = 1; i < groups.length; i++) {
+      isWide |= groups[i] == groups[i - 1];
+    }
+    return isWide;
+  }
+
+  public int encodedBytes() {
+    int ownersBytes = isWide() ? Short.BYTES * (1 + owners.length) : owners.length;
+    return FIXED_BYTES + Short.BYTES * groups.length + ownersBytes;
+  }
+
   public ByteBuffer encode() {
-    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + Short.BYTES * groups.length + owners.length);
+    boolean isWide = isWide();
+    ByteBuffer out = ByteBuffer.allocate(encodedBytes());
     out.putLong(command.session).putLong(command.number).putLong(command.lowestUnanswered);
-    out.put((byte) status).put((byte) failedClause).putInt(resultBytes).put((byte) groups.length);
+    out.put((byte) status).put((byte) failedClause).putInt(resultBytes);
+    put(isWide ? out.put((byte) 0) : out, groups.length, isWide);
     for (long group : groups) {
       out.putShort((short) group);
     }
-    return out.put(owners);
+    for (short owner : owners) {
+      put(out, owner, isWide);
+    }
+    return out;
+  }
+
+  private static void put(ByteBuffer out, int number, boolean isWide) {
+    if (isWide) {
+      out.put((byte) (number >> Byte.SIZE));
+    }
+    out.put((byte) number);
   }
 
   public static TxnDecision decode(ByteBuffer buffer, int offset, int length) {
@@ -48,12 +84,16 @@ public record TxnDecision(
     int status = in.get();
     int failedClause = in.get();
     int resultBytes = in.getInt();
-    long[] groups = new long[in.get()];
+    int narrowCount = in.get();
+    boolean isWide = narrowCount == 0;
+    long[] groups = new long[isWide ? in.getShort() : narrowCount];
     for (int i = 0; i < groups.length; i++) {
       groups[i] = in.getShort();
     }
-    byte[] owners = new byte[in.remaining()];
-    in.get(owners);
+    short[] owners = new short[isWide ? in.remaining() / Short.BYTES : in.remaining()];
+    for (int i = 0; i < owners.length; i++) {
+      owners[i] = isWide ? in.getShort() : in.get();
+    }
     return new TxnDecision(command, status, failedClause, resultBytes, groups, owners);
   }
 
@@ -70,7 +110,7 @@ public record TxnDecision(
       bytes += receipt.position(1).remaining();
     }
     ByteBuffer results = ByteBuffer.allocate(bytes).put((byte) status);
-    for (byte owner : owners) {
+    for (short owner : owners) {
       ByteBuffer receipt = receipts[owner];
       int length = ResultCodes.bytesAt(receipt, receipt.position());
       results.put(receipt.slice(receipt.position(), length));

@@ -7,8 +7,11 @@ import java.nio.ByteBuffer;
  * group, the payload of a log entry. Its head has the layout of a command without a session.
  *
  * <pre>
- *   group u64 · zero u64 · id u64 · coordinator u32 · step u8 · waits u8 · proposal bytes u16 · TXN_STEP u8 · body
+ *   group u64 · zero u64 · id u64 · slice u16 · coordinator u16 · step u8 · waits u8 · proposal bytes u16 · TXN_STEP u8 · body
  * </pre>
+ *
+ * <p>A partition's <i>slices</i> are separate participants, numbered from 0. A step for a slice has
+ * the attempt's id plus that number. Only a PREPARE also has the number itself.
  */
 public final class TxnStep {
 
@@ -44,11 +47,15 @@ public final class TxnStep {
   /** Where the body begins in the entry's payload. */
   public static final int BODY = 25;
 
-  /** A vote has one row for each section: status u8 · failed clause u8 · result bytes u32. */
+  /**
+   * A vote has one row for each section: status u8 · failed clause u8 · result bytes u32. From
+   * level 5 on, an abort has the failed clause's whole number in place of the bytes.
+   */
   public static final int VOTE_ROW_BYTES = 6;
 
   private static final int ID = 8;
-  private static final int COORDINATOR = 16;
+  private static final int SLICE = 16;
+  private static final int COORDINATOR = 18;
   private static final int STEP = 20;
   private static final int WAITS = 21;
   private static final int PROPOSAL_BYTES = 22;
@@ -64,9 +71,16 @@ public final class TxnStep {
     int payloadBytes = frame.capacity() - ClientFrame.HEADER_BYTES;
     ClientFrame.header(frame, 0, ClientCommand.TXN_STEP, 0, 0, payloadBytes, 0);
     frame.putLong(ClientFrame.HEADER_BYTES, group).putLong(ENTRY + ID, id);
-    frame.putInt(ENTRY + COORDINATOR, (int) coordinator).put(ENTRY + STEP, (byte) step);
+    frame.putShort(ENTRY + COORDINATOR, (short) coordinator).put(ENTRY + STEP, (byte) step);
     frame.put(ENTRY + BODY - 1, (byte) ClientCommand.TXN_STEP);
     return frame.put(ENTRY + BODY, body, 0, body.capacity());
+  }
+
+  /** The frame of a {@link #PREPARE}. */
+  public static ByteBuffer prepare(
+      long group, int slice, long coordinator, long attempt, ByteBuffer clauses) {
+    return frame(PREPARE, group, coordinator, attempt + slice, clauses)
+        .putShort(ENTRY + SLICE, (short) slice);
   }
 
   /** The frame of a {@link #FUSED} step, whose clauses may return so many bytes. */
@@ -101,7 +115,7 @@ public final class TxnStep {
         && step(frame, offset + ENTRY) != PREPARE;
   }
 
-  /** Marks a PREPARE whose attempt has intents in other partitions. */
+  /** Marks a PREPARE whose attempt has other intents. */
   public static void markHasLocks(ByteBuffer frame) {
     ClientFrame.addFlag(frame, 0, FLAG_HAS_LOCKS);
   }
@@ -115,13 +129,23 @@ public final class TxnStep {
     return buffer.get(entry + WAITS) != 0;
   }
 
-  /** The random id of the attempt. */
+  /** The slice of a valid request frame; 0 unless it is a PREPARE. */
+  public static int sliceOf(ByteBuffer frame, int offset) {
+    boolean isStep = ClientFrame.command(frame, offset) == ClientCommand.TXN_STEP;
+    return isStep ? slice(frame, offset + ENTRY) : 0;
+  }
+
+  public static int slice(ByteBuffer buffer, int entry) {
+    return buffer.getChar(entry + SLICE);
+  }
+
+  /** The random id of the attempt, plus the number of the slice. */
   public static long id(ByteBuffer buffer, int entry) {
     return buffer.getLong(entry + ID);
   }
 
   public static long coordinator(ByteBuffer buffer, int entry) {
-    return buffer.getInt(entry + COORDINATOR);
+    return buffer.getChar(entry + COORDINATOR);
   }
 
   public static int step(ByteBuffer buffer, int entry) {

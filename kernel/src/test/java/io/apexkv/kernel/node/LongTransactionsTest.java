@@ -21,6 +21,8 @@ import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,6 +162,65 @@ final class LongTransactionsTest {
       assertEquals(0, server.traced("MEMORY_OVERFLOWS"));
     }
     assertNoPartIsLeft();
+  }
+
+  /** All intermediate values of a key would take 32 MB. */
+  private static List<String> appends(String... keys) {
+    return IntStream.range(0, 8000 * keys.length)
+        .mapToObj(i -> "APPEND " + keys[i % keys.length] + " " + i / keys.length % 10)
+        .toList();
+  }
+
+  @Test
+  void aValueThatIsExtendedOftenCountsOnce() {
+    client.send(ClientCommand.LONG_TXN, stage(appends("a", "b"), 100_000));
+    assertTrue(hasRunWithLongResults());
+    assertEquals("0123456789".repeat(800), client.read("a"));
+    assertEquals("0123456789".repeat(800), client.read("b"));
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void anEntryOfLevel4CountsEveryIntermediateValue() {
+    cluster = RollingUpgradeTest.released(3, 1);
+    client = MiniClient.ordered(cluster, cluster.elect(1), 1);
+    MiniClient.assertBegins("TOO_LARGE: a long transaction stores", run(appends("a"), 100_000));
+  }
+
+  @Test
+  void itemsThatChangeInPlaceEndAsThoseOfAShortTransaction() {
+    String[] operations = {
+      "GET ?",
+      "PUT ? 12",
+      "PUT ? 345678 #900000",
+      "DEL ?",
+      "INCR ? #99",
+      "APPEND ? 0",
+      "APPEND ? 1",
+      "PERSIST ?",
+      "EXPIRE ? #900000",
+      "PUT_KEEP_TTL ? 7"
+    };
+    Random random = new Random(1);
+    for (int i = 0; i < 100; i++) {
+      String text =
+          random
+              .ints(30, 0, operations.length)
+              .mapToObj(each -> operations[each].replace("?", "$" + random.nextInt(3)))
+              .collect(Collectors.joining("; "));
+      assertEquals(
+          MiniTransaction.run(client, text.replace("$", "s")),
+          run(List.of(text.replace("$", "l")), 4000),
+          text);
+      for (int key = 0; key < 3; key++) {
+        assertEquals(state("s" + key), state("l" + key), text);
+      }
+    }
+  }
+
+  private String state(String key) {
+    return MiniTransaction.run(client, "GET " + key + "; TTL " + key)
+        .replaceAll("#\\d+", "expires");
   }
 
   @Test

@@ -202,7 +202,15 @@ final class MiniClient {
 
   /** A payload put together field by field. */
   static final class Payload {
-    private final ByteBuffer bytes = ByteBuffer.allocate(64 << 10);
+    private final ByteBuffer bytes;
+
+    Payload() {
+      this(64 << 10);
+    }
+
+    Payload(int capacity) {
+      bytes = ByteBuffer.allocate(capacity);
+    }
 
     Payload u8(int value) {
       bytes.put((byte) value);

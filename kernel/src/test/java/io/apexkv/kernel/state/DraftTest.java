@@ -91,7 +91,7 @@ class DraftTest {
         case boolean[] flags -> Arrays.fill(flags, leftover < 0);
         case ByteBuffer buffer ->
             IntStream.range(0, buffer.limit()).forEach(at -> buffer.put(at, (byte) leftover));
-        default -> {} // it keeps what the last transaction left
+        case null, default -> {} // it keeps what the last transaction left
       }
     }
   }

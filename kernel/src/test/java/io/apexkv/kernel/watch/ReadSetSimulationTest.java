@@ -259,10 +259,12 @@ final class ReadSetSimulationTest {
           mustBeHeld |= nowNanos - hold.atNanos < holdNanos;
         }
       }
-      boolean isHeld = replica.sets.holds(GROUP, hashes[key], nowNanos, /* hasLocks= */ false);
+      boolean isHeld = replica.sets.holds(GROUP, hashes[key], ReadSetsTest.plainWriter(nowNanos));
       assertTrue(isHeld ? mayBeHeld : !mustBeHeld, "a key is held while a read wants that");
       assertTrue(!isHeld || replica.sets.hasHolds(GROUP), "a group knows of its holds");
-      assertFalse(replica.sets.holdsAny(GROUP, nowNanos - holdNanos), "no writer waits too long");
+      assertFalse(
+          replica.sets.holdsAny(GROUP, ReadSetsTest.plainWriter(nowNanos - holdNanos)),
+          "no writer waits too long");
       if (isHeld) {
         runs.mark("a hold delays a writer");
       }

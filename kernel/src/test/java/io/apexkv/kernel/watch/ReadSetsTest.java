@@ -112,8 +112,8 @@ final class ReadSetsTest implements GroupHistory.Clock {
   @Test
   void aWriterPassesAHoldThatBeganAfterIt() {
     sets.refresh(set, ReadStep.Hold.FIRM);
-    assertTrue(sets.holds(1, set.hashes[0], set.heldSinceNanos, /* hasLocks= */ false));
-    assertFalse(sets.holds(1, set.hashes[0], set.heldSinceNanos - 1, /* hasLocks= */ false));
+    assertTrue(sets.holds(1, set.hashes[0], plainWriter(set.heldSinceNanos)));
+    assertFalse(sets.holds(1, set.hashes[0], plainWriter(set.heldSinceNanos - 1)));
   }
 
   @Test
@@ -121,5 +121,9 @@ final class ReadSetsTest implements GroupHistory.Clock {
     collect(5);
     sets.renewed(set.hashes[0], 100);
     assertEquals(ReadStep.COMPLETE, step(ReadStep.VALIDATE));
+  }
+
+  static ReadSets.Writer plainWriter(long sinceNanos) {
+    return new ReadSets.Writer(sinceNanos, /* hasLocks= */ false, null);
   }
 }

@@ -140,15 +140,19 @@ public record Submission(
 
   /** The version of the first value that it set; 0 if none was told. */
   long version() {
-    return version(0, _ -> 0);
+    return version("", _ -> 0);
   }
 
-  /** The version that it gave to the values that it set in a partition; 0 if none was told. */
-  long version(long partition, ToLongFunction<String> partitionOf) {
+  /**
+   * The version that it gave to a key's partition; 0 if none was told. Across partitions, each key
+   * may have its own.
+   */
+  long version(String key, ToLongFunction<String> partitionOf) {
     List<Term> ran = ran();
+
     for (int i = 0; i < Math.min(ran.size(), results.size()); i++) {
       if (ran.get(i).kind().tellsVersion()
-          && partitionOf.applyAsLong(ran.get(i).key()) == partition) {
+          && (ran.get(i).key().equals(key) || !spansPartitions(partitionOf))) {
         return results.get(i).version();
       }
     }

@@ -274,7 +274,7 @@ final class TransactionSpecification {
 
   private Seen set(Term term, String value, long number) {
     KeyState old = keys.get(term.key());
-    long version = submission.version(partitionOf.applyAsLong(term.key()), partitionOf);
+    long version = submission.version(term.key(), partitionOf);
     Lifetime lifetime = old == null ? Lifetime.FOREVER : old.lifetime();
     long lease = old == null ? 0 : old.lease();
     if (term.kind() == Kind.PUT_LEASED) {

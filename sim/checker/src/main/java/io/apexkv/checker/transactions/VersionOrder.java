@@ -30,7 +30,7 @@ final class VersionOrder {
       boolean isLocal = !submission.spansPartitions(partitionOf);
       for (Term term : submission.terms().toList()) {
         long partition = partitionOf.applyAsLong(term.key());
-        long version = submission.version(partition, partitionOf);
+        long version = submission.version(term.key(), partitionOf);
         if (version != 0
             && (!add(byKey, term.key(), version, i)
                 || (isLocal && !add(byPartition, partition, version, i)))) {

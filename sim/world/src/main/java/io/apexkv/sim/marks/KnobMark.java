@@ -170,7 +170,7 @@ public record KnobMark(Knob knob) implements Mark {
       // These limits exempt a plan from the check of hot keys, so few plans have them.
       case READ_PLAN_BYTES, TXN_COORDINATOR_BYTES ->
           Needs.clients(ExtraWorkload.CROSS_PARTITION).and(plan -> plan.seed() % 5 == 0);
-      case READ_PAGE_BYTES -> Needs.clients(ExtraWorkload.CROSS_PARTITION);
+      case READ_PAGE_BYTES, TXN_SLICE_CLAUSES -> Needs.clients(ExtraWorkload.CROSS_PARTITION);
       case QUORUM_DISK_READS -> Needs.TABLES.and(quorum);
       case QUORUM_READ_BYTES,
           QUORUM_RESPONSE_QUEUE,

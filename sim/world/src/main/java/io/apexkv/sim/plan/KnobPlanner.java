@@ -59,6 +59,9 @@ public final class KnobPlanner {
 
   /** The floor, plus a log-uniform part of up to about the square root of the default. */
   private static int value(Knob knob, Prng prng) {
+    if (knob == Knob.TXN_SLICE_CLAUSES) {
+      return 1 + (int) prng.below(2);
+    }
     if (knob == Knob.LOG_RETENTION_CHUNKS || knob == Knob.PENDING_REQUESTS) {
       return floor(knob); // plans would hardly reach a higher value
     }

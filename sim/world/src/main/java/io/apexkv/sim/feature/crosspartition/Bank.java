@@ -44,10 +44,18 @@ final class Bank extends Oracle {
             IntStream.range(0, ACCOUNTS).mapToObj(i -> "$" + i + "-").toList());
   }
 
+  /** With small slices, further accounts of the same partitions take part. */
   Transaction transfer(int source, int target, long amount) {
-    return new Transaction()
-        .increment(accounts.get(source), -amount)
-        .increment(accounts.get(target), amount);
+    Transaction transfer = new Transaction();
+    for (int i = 0; i < (isSliced() ? 6 : 1); i += 2) {
+      transfer.increment(accounts.get((source + i) % ACCOUNTS), -amount - i);
+      transfer.increment(accounts.get((target + i) % ACCOUNTS), amount + i);
+    }
+    return transfer;
+  }
+
+  boolean isSliced() {
+    return SpreadKeys.areSliced(context.plan().cluster());
   }
 
   /** Reads all accounts. The first account decides the coordinator. */

@@ -92,11 +92,17 @@ final class BankClient extends SimClient {
     return 1 + prng.below(1_000);
   }
 
+  /** With small slices, some of these have more clauses than the client library allows. */
   private void forward() {
+    int node = 1 + (int) prng.below(world.size());
+    var clauses = new ArrayList<>(transfer().clauses());
+    for (int left = bank.isSliced() && prng.chance(1, 4) ? 16 : 0; left > 0; left--) {
+      clauses.addAll(transfer().clauses());
+    }
     link.askOnce(
-        1 + (int) prng.below(world.size()),
+        node,
         ClientCommand.TXN,
-        ByteBuffer.wrap(RawFrames.clauses(transfer().clauses()).array()),
+        ByteBuffer.wrap(RawFrames.clauses(clauses).array()),
         _ -> think(this::forward));
   }
 

@@ -2,6 +2,7 @@ package io.apexkv.sim.feature.crosspartition;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.sim.plan.Cluster;
 import java.nio.ByteBuffer;
@@ -13,12 +14,21 @@ final class SpreadKeys {
 
   private SpreadKeys() {}
 
-  /** One key for each stem, in consecutive partitions. Watches of the prefix "t" see them. */
+  /** Whether the plan's slices are so small that the clients' transactions should have several. */
+  static boolean areSliced(Cluster cluster) {
+    return cluster.lowers(Knob.TXN_SLICE_CLAUSES);
+  }
+
+  /**
+   * One key for each stem, in consecutive partitions; in only two if they {@link #areSliced}.
+   * Watches of the prefix "t" see them.
+   */
   static List<String> of(Cluster cluster, int firstPartition, List<String> stems) {
     Placement placement = cluster.placement();
     List<String> keys = new ArrayList<>();
     for (String stem : stems) {
-      long group = 1L + (firstPartition + keys.size()) % cluster.groups();
+      int step = areSliced(cluster) ? keys.size() % 2 : keys.size();
+      long group = 1L + (firstPartition + step) % cluster.groups();
       int suffix = 0;
       while (groupOf(placement, "tx-" + stem + suffix) != group) {
         suffix++;
