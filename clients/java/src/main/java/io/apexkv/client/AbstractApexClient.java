@@ -2,6 +2,7 @@ package io.apexkv.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.client.core.AtomicPage;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.Era;
@@ -400,6 +401,23 @@ public abstract class AbstractApexClient implements ApexClient {
     Placement placement = placement();
     return StreamSupport.stream(
         () -> Spliterators.spliteratorUnknownSize(begin(scan, placement), traits), traits, false);
+  }
+
+  @Override
+  public void scanAtomic(Scan scan, Consumer<AtomicPage> pages) {
+    Placement placement = placement();
+    byte[] continuation = {};
+    do {
+      ClientRequest request = ClientRequest.scanAtomic(scan, placement, continuation);
+      Outcome outcome = await(ask(request, Function.identity()), false);
+      AtomicPage page =
+          outcome instanceof Outcome.Value value ? AtomicPage.decode(value.bytes()) : null;
+      if (page == null) {
+        throw new FailedException("MALFORMED: a node's answer is no page of an atomic scan");
+      }
+      pages.accept(page);
+      continuation = page.continuation();
+    } while (continuation.length > 0);
   }
 
   /** Which group has which key. */

@@ -2,6 +2,7 @@ package io.apexkv.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.client.core.AtomicPage;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.Completion;
@@ -19,8 +20,10 @@ import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -486,6 +489,26 @@ public interface ApexClient extends AutoCloseable {
   default Stream<String> keys(String prefix) {
     return scan(Scan.prefix(prefix).keysOnly()).map(KeyValue::keyText);
   }
+
+  /**
+   * The keys of a scan in all groups, as they were at one moment during this call. It reads the
+   * whole range into memory, even if the scan has a limit. A key whose TTL ends during the call may
+   * be included.
+   *
+   * @throws FailedException if a page does not come in time, if writers outpace the scan, or while
+   *     the cluster is held at level 4
+   */
+  default List<KeyValue> scanAtomic(Scan scan) {
+    NavigableMap<byte[], KeyValue> items = AtomicPage.newMap();
+    scanAtomic(scan, page -> page.applyTo(items));
+    return scan.select(items);
+  }
+
+  /**
+   * Like {@link #scanAtomic(Scan)}, for more keys than fit into memory. It ignores the scan's order
+   * and limit. The consumer must keep up with the cluster's writers.
+   */
+  void scanAtomic(Scan scan, Consumer<AtomicPage> pages);
 
   /** The groups that may have keys of a scan, for {@link #scanPage}. */
   default List<Long> groups(Scan scan) {

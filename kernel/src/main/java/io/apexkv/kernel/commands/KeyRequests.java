@@ -9,10 +9,12 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.log.Proposal;
+import io.apexkv.kernel.replica.AtomicScans;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;
 import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.ScanProgress;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
@@ -413,10 +415,39 @@ public final class KeyRequests implements CommandHandler {
 
   private void scan(Request request, ByteBuffer frame, int offset, int length) {
     int bytes = length - PAYLOAD;
-    if (!answers.refuses(request, range.parse(frame, offset + PAYLOAD, bytes))
-        && !answers.refuses(request, sizeProblem("SCAN", bytes))) {
-      request.keyHash = Request.ALL_KEYS;
+    if (answers.refuses(request, range.parse(frame, offset + PAYLOAD, bytes))
+        || answers.refuses(request, sizeProblem("SCAN", bytes))) {
+      return;
+    }
+    request.keyHash = Request.ALL_KEYS;
+    if (!range.isAtomic()) {
       readGroup(request, frame, offset, length);
+    } else if (request.forwarded()
+        || !answers.refuses(request, maps.refusal(FeatureGate.ATOMIC_SCANS))) {
+      scanAtomically(request, frame, offset, length);
+    }
+  }
+
+  private void scanAtomically(Request request, ByteBuffer frame, int offset, int length) {
+    ScanProgress progress = ScanProgress.of(range, placement);
+    int options = range.options();
+    if (progress == null) {
+      answers.error(
+          request,
+          "MALFORMED: an atomic SCAN begins at its lowest group, and then has the last page's"
+              + " continuation and its group");
+    } else if (progress.step() != ScanProgress.Step.CUT) {
+      readGroup(request, frame, offset, length);
+    } else {
+      ByteBuffer lower = KeySpan.copyOf(range.lower(), 0, range.lowerLength());
+      ByteBuffer upper = KeySpan.copyOf(range.upper(), 0, range.upperLength());
+      cut(
+          request,
+          new ReadSpan(new KeySpan(lower, upper, false), /* countsKeys= */ false),
+          frame,
+          offset,
+          length,
+          (to, versions) -> AtomicScans.answerCut(answers, to, options, progress, versions));
     }
   }
 

@@ -129,6 +129,9 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Sca
         code == ClientCommand.SCAN
             ? range.parse(frame, parts, payload + length - parts)
             : parseOperation(frame, parts, payload + length - parts);
+    if (refusal == null && code == ClientCommand.SCAN && range.isAtomic()) {
+      return "UNSUPPORTED: a quorum keyspace has no atomic scan; use a plain one";
+    }
     return refusal == null ? problemOfNode(request) : refusal;
   }
 

@@ -68,7 +68,7 @@ final class AsyncReads implements Engine.ReadCallback {
   }
 
   /** Begins a SCAN of the state at a version; returns its work so far, in bytes. */
-  int scan(int slot, EntryMachine state, long version) {
+  int scan(int slot, EntryMachine state, long version, long nowMillis) {
     boolean hasRevisions = state.hasRevisions();
     long logTimeMillis = state.sessions().logTimeMillis();
     answeredBytes = state.engine().mayWait() ? Engine.LOOKUP_WORK_BYTES : 0;
@@ -81,7 +81,8 @@ final class AsyncReads implements Engine.ReadCallback {
           } else {
             finish(slot);
             answeredBytes +=
-                scans.answer(answering, slot, page, hasRevisions, version, logTimeMillis);
+                scans.answer(
+                    answering, slot, page, hasRevisions, version, logTimeMillis, nowMillis);
           }
         });
     return answeredBytes;

@@ -8,6 +8,7 @@ import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.state.TxnRecords;
@@ -19,12 +20,15 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 
 /** Executes {@link PendingReads} against a group's current state, and sends the answers. */
 final class ReadExecutor {
 
   private final Limits limits;
+  private final KernelClock clock;
+  private final AtomicScans atomicScans;
   private final PendingReads reads;
   private final Admission admission;
   private final Answers answers;
@@ -47,13 +51,15 @@ final class ReadExecutor {
       Histories histories) {
     limits = config.limits();
     knobs = config.knobs();
+    this.clock = clock;
     this.reads = reads;
     this.admission = admission;
     this.answers = answers;
     this.histories = histories;
     damaged = new DamagedReads(config.timing(), clock, reads, admission, answers);
     transactionReads = new TransactionReads(config, clock, reads, admission, answers, damaged);
-    scans = new Scans(answers, reads, limits, knobs);
+    scans = new Scans(answers, reads, config);
+    atomicScans = new AtomicScans(answers, limits, knobs);
     asyncReads = new AsyncReads(reads, admission, answers, scans, damaged);
     revisionReads = new RevisionReads(limits, clock, reads, admission, answers, damaged, knobs);
   }
@@ -102,8 +108,7 @@ final class ReadExecutor {
       return ClientFrame.HEADER_BYTES;
     }
     if (command == ClientCommand.SCAN) {
-      histories.scanned(applier.raft().view().group());
-      return asyncReads.scan(slot, state, applier.version());
+      return scan(slot, applier);
     }
     if (TransactionReads.handles(command)) {
       return transactionReads.begin(slot, applier);
@@ -122,6 +127,28 @@ final class ReadExecutor {
     answers.index(answering, answering.isQuestion() ? applier.applied() : applier.version());
     reads.remove(slot);
     return ClientFrame.HEADER_BYTES;
+  }
+
+  private int scan(int slot, Applier applier) {
+    Group raft = applier.raft();
+    long group = raft.view().group();
+    histories.scanned(group);
+    ScanProgress progress = scans.progress(slot);
+    long nowMillis = applier.machine().sessions().logTimeMillis();
+    if (progress != null && raft.isLeader()) {
+      nowMillis = Math.max(nowMillis, raft.time().stamp(clock.nowNanos(), clock.wallMillis()));
+      if (progress.isLong()) {
+        histories.wantedHere(group);
+      }
+    }
+    if (progress == null || progress.step() == ScanProgress.Step.PAGE) {
+      return asyncReads.scan(slot, applier.machine(), applier.version(), nowMillis);
+    }
+    reads.request(slot).copyTo(answering);
+    admission.finish(answering);
+    ScanRange range = scans.range(slot);
+    reads.remove(slot);
+    return atomicScans.answerChanges(answering, range, progress, histories.of(group), nowMillis);
   }
 
   /** Whether a read needs a key whose transaction may have committed in other partitions. */

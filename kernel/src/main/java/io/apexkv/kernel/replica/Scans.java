@@ -1,5 +1,6 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
@@ -15,9 +16,11 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -30,7 +33,8 @@ import java.util.function.Consumer;
  * </pre>
  *
  * <p>{@code rest} is the bound for the next page: its {@code from}, or backwards its {@code to}. It
- * is empty if the range has no more keys.
+ * is empty if the range has no more keys. In an atomic scan it is a {@link ScanProgress}, and each
+ * key ends with {@code ttl i64}.
  */
 final class Scans {
 
@@ -40,13 +44,17 @@ final class Scans {
   private static final int KEYS = ClientFrame.HEADER_BYTES + ScanRange.PAGE_HEAD_BYTES;
   private static final int HISTORY_BYTES = 16;
 
+  /** The most bytes of a row besides its key and value. */
+  static final int ROW_BYTES = 2 * Integer.BYTES + HISTORY_BYTES + Long.BYTES;
+
+  private final Limits limits;
+  private final Placement placement;
   private final Knobs knobs;
   private final Answers answers;
   private final PendingReads reads;
   private final ScanRange range = new ScanRange();
   private final ValueRef item = new ValueRef();
   private final int keysBytes;
-  private final int longestAnswerBytes;
 
   /** The key that was looked at last. */
   private final ValueRef last = new ValueRef();
@@ -54,20 +62,26 @@ final class Scans {
   /** Where the next field of the answer goes. */
   private int at;
 
-  Scans(Answers answers, PendingReads reads, Limits limits, Knobs knobs) {
-    this.knobs = knobs;
+  Scans(Answers answers, PendingReads reads, Config config) {
+    limits = config.limits();
+    placement = config.placement();
+    knobs = config.knobs();
     this.reads = reads;
     this.answers = answers;
     // Whatever has room for the answer to a GET then has room for a page, too.
     keysBytes = Math.min(knobs.get(Knob.SCAN_PAGE_BYTES), limits.maxValueBytes());
-    int strings = 3 * Integer.BYTES + 2 * Limits.MAX_KEY_BYTES + limits.maxValueBytes();
+  }
 
-    longestAnswerBytes = KEYS + HISTORY_BYTES + strings;
+  /** The length of an answer with the longest row and the longest rest. */
+  static int maxAnswerBytes(Limits limits, @Nullable ScanProgress progress) {
+    int strings = 3 * Integer.BYTES + 2 * Limits.MAX_KEY_BYTES + limits.maxValueBytes();
+    int atomicBytes = progress == null ? 0 : Long.BYTES + progress.fixedBytes();
+    return KEYS + HISTORY_BYTES + strings + atomicBytes;
   }
 
   /** Reads the keys of a SCAN that is well formed. */
   void read(int slot, EntryMachine state, Consumer<@Nullable ItemPage> reader) {
-    parse(slot, state.hasRevisions());
+    narrow(progress(slot), state.hasRevisions());
     long logTimeMillis = state.sessions().logTimeMillis();
     KeySpan span =
         new KeySpan(
@@ -87,14 +101,24 @@ final class Scans {
 
   /** The range of a pending SCAN; valid until the next call of any method. */
   ScanRange range(int slot) {
-    parse(slot, false);
+    String problem = range.parse(reads.key(slot), 0, reads.keyLength(slot));
+    Check.that(problem == null, "a SCAN that waits is well formed");
     return range;
   }
 
+  /** The progress of a pending SCAN; null if that is not atomic. */
+  @Nullable
+  ScanProgress progress(int slot) {
+    return range(slot).isAtomic()
+        ? Objects.requireNonNull(ScanProgress.of(range, placement))
+        : null;
+  }
+
   /** Returns where the scan continues after the reserved MVCC keys; empty if it does not. */
-  private ByteBuffer parse(int slot, boolean hasRevisions) {
-    String problem = range.parse(reads.key(slot), 0, reads.keyLength(slot));
-    Check.that(problem == null, "a SCAN that waits is well formed");
+  private ByteBuffer narrow(@Nullable ScanProgress progress, boolean hasRevisions) {
+    if (progress != null) {
+      range.raiseLower(progress.cursor(), 0, progress.cursor().capacity());
+    }
     return hasRevisions
         ? range.leaveOut(RevisionKeys.prefix(), RevisionKeys.prefixEnd())
         : KeySpan.OPEN;
@@ -106,14 +130,22 @@ final class Scans {
    * @param slot among the {@link PendingReads}, with the payload for a key; it is given back
    * @param index of the last entry that the page reflects
    * @param logTimeMillis of that entry: keys that are due by then are absent
+   * @param nowMillis the log time from which TTLs count
    * @return the work, in bytes of entries that would take as long
    */
   int answer(
-      Request to, int slot, ItemPage page, boolean hasRevisions, long index, long logTimeMillis) {
-    ByteBuffer behindRevisions = parse(slot, hasRevisions);
+      Request to,
+      int slot,
+      ItemPage page,
+      boolean hasRevisions,
+      long index,
+      long logTimeMillis,
+      long nowMillis) {
+    ScanProgress progress = progress(slot);
+    ByteBuffer behindRevisions = narrow(progress, hasRevisions);
     int length = reads.keyLength(slot);
     reads.remove(slot);
-    if (!answers.begin(to, longestAnswerBytes)) {
+    if (!answers.begin(to, maxAnswerBytes(limits, progress))) {
       return ClientFrame.HEADER_BYTES;
     }
     int first = answers.offset() + KEYS;
@@ -127,42 +159,44 @@ final class Scans {
           knobs.reached(Knob.SCAN_PAGE_BYTES);
           break;
         }
-        putItem();
+        putItem(nowMillis);
         count++;
       }
       seen++;
       last.set(item);
       hasMore = page.step(item);
     }
-    ValueRef rest = range.isBackwards() ? last : item;
-    if (hasMore) {
-      putString(rest.buffer(), rest.keyOffset(), rest.keyLength());
-    } else {
-      ByteBuffer bound = page.rest().capacity() == 0 ? behindRevisions : page.rest();
-      putString(bound, 0, bound.capacity());
+    ByteBuffer bound = page.rest().capacity() == 0 ? behindRevisions : page.rest();
+    ByteBuffer rest = hasMore ? KeySpan.keyOf(range.isBackwards() ? last : item) : bound;
+    if (progress != null) {
+      progress.paged(index, rest);
+      rest = progress.encode();
     }
+    putString(rest, 0, rest.capacity());
 
     int head = first - ScanRange.PAGE_HEAD_BYTES;
     int payloadBytes = at - head;
-    answers.buffer().putLong(head, index);
-    answers.buffer().put(head + Long.BYTES, (byte) range.options());
-    answers.buffer().putInt(head + Long.BYTES + 1, count);
+    ScanRange.putPageHead(answers.buffer(), head, index, range.options(), count);
     answers.endRead(to, ClientAnswer.PAGE, payloadBytes);
     return ClientFrame.HEADER_BYTES + length + payloadBytes + seen * KEY_WORK_BYTES;
   }
 
   private int itemBytes() {
     int valueBytes = range.wantsValues() ? HISTORY_BYTES + Integer.BYTES + item.length() : 0;
-    return Integer.BYTES + item.keyLength() + valueBytes;
+    return Integer.BYTES + item.keyLength() + valueBytes + (range.isAtomic() ? Long.BYTES : 0);
   }
 
-  private void putItem() {
+  private void putItem(long nowMillis) {
     putString(item.buffer(), item.keyOffset(), item.keyLength());
     if (range.wantsValues()) {
       answers.buffer().putLong(at, item.changed());
       answers.buffer().putLong(at + Long.BYTES, item.created());
       at += HISTORY_BYTES;
       putString(item.buffer(), item.offset(), item.length());
+    }
+    if (range.isAtomic()) {
+      answers.buffer().putLong(at, AtomicScans.ttl(item.expiresAtMillis(), nowMillis));
+      at += Long.BYTES;
     }
   }
 

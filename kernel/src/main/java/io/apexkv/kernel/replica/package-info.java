@@ -14,6 +14,8 @@
  *       them. The {@code LocalGroup} has no clients of its own.
  *   <li>{@code MapService} has the cluster's map, {@code KeyspaceService} the quorum keyspaces, and
  *       {@code Histories} the changes that watches read.
+ *   <li>{@code Scans} makes pages. {@code ScanProgress} explains how an atomic scan combines them
+ *       with changes, which {@code AtomicScans} sends.
  * </ul>
  *
  * <p>Terms:

@@ -6,6 +6,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
@@ -81,6 +82,9 @@ public record KeySet(List<ByteBuffer> keys, @Nullable KeySpan span) {
   private static KeySet ofScan(ByteBuffer buffer, int offset, int length) {
     ScanRange range = new ScanRange();
     Check.that(range.parse(buffer, offset, length) == null, "a routed SCAN is well formed");
+    if (range.isAtomic() && !Placement.hasTag(range.prefix(), 0, range.prefix().capacity())) {
+      return NONE; // its cut waits for intents
+    }
     ByteBuffer lower = KeySpan.copyOf(range.lower(), 0, range.lowerLength());
     ByteBuffer upper = KeySpan.copyOf(range.upper(), 0, range.upperLength());
     return new KeySet(List.of(), new KeySpan(lower, upper, false));

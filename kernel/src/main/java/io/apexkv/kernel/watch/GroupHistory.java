@@ -3,6 +3,7 @@ package io.apexkv.kernel.watch;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ChangeRow;
 import java.nio.ByteBuffer;
@@ -23,6 +24,12 @@ public final class GroupHistory {
     long logTimeMillis();
   }
 
+  /** Sees {@link ChangeRow}s. */
+  public interface Visitor {
+    /** Returns false to stop. */
+    boolean accept(ByteBuffer buffer, int row);
+  }
+
   final ChangeRing ring;
   final ReadyWatches ready;
   private final long group;
@@ -37,6 +44,13 @@ public final class GroupHistory {
   private final LongQueue spans = new LongQueue();
 
   private long lastLink = ChangeRing.NONE;
+
+  /** The last link that was visited. A later visit need not begin at the start of its chunk. */
+  private long visitedLink = ChangeRing.NONE;
+
+  /** Like the floor, for {@link ChangeRow#RETIMED}. */
+  private long retimedFloor;
+
   private long lastSerial;
   private long floor;
   private long jumps;
@@ -84,6 +98,7 @@ public final class GroupHistory {
     floor = spans.isEmpty() ? floor : Math.max(floor, spans.last());
     spans.clear();
     lastLink = ChangeRing.NONE;
+    visitedLink = ChangeRing.NONE;
   }
 
   /** The highest version of which a change may be missing; 0 if none is. */
@@ -134,6 +149,30 @@ public final class GroupHistory {
     return ChangeRing.NONE;
   }
 
+  /** Whether the ring has every change above a version, also those of TTLs. */
+  public boolean hasAllAfter(long version) {
+    return Math.max(floor(), retimedFloor) <= version;
+  }
+
+  /** Visits the changes above one version and up to another; false if the visitor stopped. */
+  public boolean visit(long after, long until, Visitor visitor) {
+    Check.that(hasAllAfter(after), "a visit misses no change", after);
+    boolean resumes = ring.holds(visitedLink) && versionAt(visitedLink) <= after;
+    long link = resumes ? Math.max(visitedLink, linkBefore(after)) : linkBefore(after);
+    for (; link != ChangeRing.NONE && versionAt(link) <= until; link = ring.next(link)) {
+      visitedLink = link;
+      if (versionAt(link) > after
+          && !visitor.accept(ring.buffer(link), ring.offset(ring.change(link)))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private long versionAt(long link) {
+    return ChangeRow.version(ring.buffer(link), ring.offset(ring.change(link)));
+  }
+
   /** Whether a prefix of this length may be watched: see {@link Topics#MOST_PREFIX_LENGTHS}. */
   public boolean takesPrefix(int length) {
     return topics.takesPrefix(length);
@@ -173,10 +212,33 @@ public final class GroupHistory {
   /** Records that the entry which is being applied removes an item. */
   void removes(ValueRef item, boolean isDue) {
     int kind = isDue ? ChangeRow.EXPIRED : ChangeRow.DELETED;
-    record(kind, item.buffer(), item.keyOffset(), item.keyLength(), item.buffer(), 0, 0, item);
+    record(
+        kind, item.buffer(), item.keyOffset(), item.keyLength(), item.buffer(), 0, 0, item, null);
   }
 
-  /** Records a change of the entry that is being applied; {@code previous} null: it was absent. */
+  /** Records that the entry which is being applied stores an item. */
+  void stores(int kind, ValueRef item, @Nullable ValueRef previous) {
+    ByteBuffer buffer = item.buffer();
+    int key = item.keyOffset();
+    record(
+        kind, buffer, key, item.keyLength(), buffer, item.offset(), item.length(), previous, item);
+  }
+
+  /** The entry that is being applied changes only the TTL of this item. */
+  void retimes(ValueRef item) {
+    if (isRecording) {
+      stores(ChangeRow.RETIMED, item, item);
+    } else {
+      retimedFloor = clock.applied() + 1;
+    }
+  }
+
+  /**
+   * Records a change of the entry that is being applied.
+   *
+   * @param previous null if the key was absent
+   * @param item the new one; null for a removal, and for a plain PUT, which has no TTL
+   */
   void record(
       int kind,
       ByteBuffer key,
@@ -185,11 +247,12 @@ public final class GroupHistory {
       ByteBuffer value,
       int valueOffset,
       int valueLength,
-      @Nullable ValueRef previous) {
+      @Nullable ValueRef previous,
+      @Nullable ValueRef item) {
     long version = clock.applied() + 1;
-    int previousLength = previous == null ? 0 : previous.length();
-    lastLink =
-        ring.addChange(lastLink, ChangeRow.FIXED_BYTES + keyLength + valueLength + previousLength);
+    int previousLength = previous == null || kind == ChangeRow.RETIMED ? 0 : previous.length();
+    int rowBytes = ChangeRow.FIXED_BYTES + keyLength + valueLength + previousLength;
+    lastLink = ring.addChange(lastLink, rowBytes + ChangeRow.TRAILER_BYTES);
     long change = lastLink == ChangeRing.NONE ? ChangeRing.NONE : ring.change(lastLink);
     if (change == ChangeRing.NONE) {
       miss(version);
@@ -205,9 +268,13 @@ public final class GroupHistory {
         buffer.putLong(at, previous.changed());
         ChangeRow.putString(buffer, at + 8, previous.buffer(), previous.offset(), previousLength);
       }
+      buffer.putLong(row + rowBytes, previous == null ? version : previous.created());
+      buffer.putLong(row + rowBytes + 8, item == null ? Items.NEVER : item.expiresAtMillis());
       extendSpans(version);
     }
-    topics.find(key, keyOffset, keyLength, found);
+    if (kind != ChangeRow.RETIMED) {
+      topics.find(key, keyOffset, keyLength, found);
+    }
     while (!found.isEmpty()) {
       announce(found.removeLast(), change, version);
     }
@@ -238,7 +305,7 @@ public final class GroupHistory {
       Check.that(i == 0 || spans.get(i - 2) < link, "spans are in the order of the ring");
     }
     if (ring.holds(lastLink)) {
-      long version = ChangeRow.version(ring.buffer(lastLink), ring.offset(ring.change(lastLink)));
+      long version = versionAt(lastLink);
       Check.that(version == spans.last(), "the last span ends with the last change", version);
     }
     Check.that(topics.audit() == watches.size(), "the topics count each watch once");

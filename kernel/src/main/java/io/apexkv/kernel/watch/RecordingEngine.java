@@ -2,7 +2,6 @@ package io.apexkv.kernel.watch;
 
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
-import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ChangeRow;
 import java.nio.ByteBuffer;
@@ -37,7 +36,15 @@ public class RecordingEngine extends ForwardingEngine {
     if (history.isRecording()) {
       ValueRef previous = engine.get(hash, key, keyOffset, keyLength, old) ? old : null;
       history.record(
-          ChangeRow.PUT, key, keyOffset, keyLength, value, valueOffset, valueLength, previous);
+          ChangeRow.PUT,
+          key,
+          keyOffset,
+          keyLength,
+          value,
+          valueOffset,
+          valueLength,
+          previous,
+          null);
     } else {
       history.miss(index);
     }
@@ -68,16 +75,15 @@ public class RecordingEngine extends ForwardingEngine {
     engine.overwrite(hash, buffer, item);
   }
 
-  /** An item that keeps its version is no change: only its time to live is new. */
+  /** If an item keeps its version, only its time to live is new. */
   private void record(long hash, ByteBuffer buffer, int item) {
-    long version = Items.changed(buffer, item);
-    if (version > history.applied()) {
-      if (history.isRecording()) {
-        next.set(buffer, item);
-        recordNext(hash);
-      } else {
-        history.miss(version);
-      }
+    next.set(buffer, item);
+    if (next.changed() <= history.applied()) {
+      history.retimes(next);
+    } else if (history.isRecording()) {
+      recordNext(hash);
+    } else {
+      history.miss(next.changed());
     }
   }
 
@@ -89,15 +95,7 @@ public class RecordingEngine extends ForwardingEngine {
     if (isPresent && isCreated) {
       recordRemoval();
     }
-    history.record(
-        ChangeRow.PUT,
-        buffer,
-        next.keyOffset(),
-        next.keyLength(),
-        buffer,
-        next.offset(),
-        next.length(),
-        isPresent && !isCreated ? old : null);
+    history.stores(ChangeRow.PUT, next, isPresent && !isCreated ? old : null);
   }
 
   private void recordRemoval() {

@@ -217,6 +217,7 @@ public final class WatchCursor {
     workBytes += LOOK_BYTES + keyLength();
     complete = Math.max(complete, version - 1); // the entry may have more changes
     return version > complete
+        && buffer.get(row + ChangeRow.KIND) != ChangeRow.RETIMED
         && topic.matches(buffer, row + ChangeRow.KEY, ChangeRow.keyLength(buffer, row))
         && (reader.token == 0 || wakesWaiter(buffer, row));
   }

@@ -9,9 +9,11 @@ import java.nio.ByteBuffer;
  * <pre>
  *   version u64 · kind u8 · key · value
  *   previousVersion u64 (0: the key was absent) · previous value
+ *   created u64 · expiresAtMillis u64
  * </pre>
  *
- * A watch sends the second line only if it was asked to. Methods take the offset of the row.
+ * A watch sends the second line only if it was asked to, and never the third. Methods take the
+ * offset of the row.
  */
 public final class ChangeRow {
   /** Kind: the key got a value. */
@@ -22,6 +24,11 @@ public final class ChangeRow {
 
   /** Kind: the key was removed because its time to live was over. The value is empty. */
   public static final int EXPIRED = 3;
+
+  /**
+   * Kind: the key kept its value and its previous version, but its TTL changed. Watches skip it.
+   */
+  public static final int RETIMED = 4;
 
   /** Where the kind stands in a row. */
   public static final int KIND = 8;
@@ -35,6 +42,9 @@ public final class ChangeRow {
   /** Bytes of a whole row besides its key and its two values. */
   public static final int FIXED_BYTES = KEY + 4 + 8 + 4;
 
+  /** Bytes of the third line. */
+  public static final int TRAILER_BYTES = 2 * Long.BYTES;
+
   private ChangeRow() {}
 
   /** The log index of the entry that made the change. */
@@ -45,6 +55,26 @@ public final class ChangeRow {
   /** The length of the key. */
   public static int keyLength(ByteBuffer buffer, int row) {
     return buffer.getInt(row + KEY_LENGTH);
+  }
+
+  public static int valueLength(ByteBuffer buffer, int row) {
+    return buffer.getInt(row + KEY + keyLength(buffer, row));
+  }
+
+  public static boolean isRemoval(ByteBuffer buffer, int row) {
+    return buffer.get(row + KIND) == DELETED || buffer.get(row + KIND) == EXPIRED;
+  }
+
+  public static long previousVersion(ByteBuffer buffer, int row) {
+    return buffer.getLong(row + bytes(buffer, row, false));
+  }
+
+  public static long created(ByteBuffer buffer, int row) {
+    return buffer.getLong(row + bytes(buffer, row, true));
+  }
+
+  public static long expiresAtMillis(ByteBuffer buffer, int row) {
+    return buffer.getLong(row + bytes(buffer, row, true) + Long.BYTES);
   }
 
   /** The length of a whole row, with or without its second line. */

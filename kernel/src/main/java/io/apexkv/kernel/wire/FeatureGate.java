@@ -6,6 +6,7 @@ package io.apexkv.kernel.wire;
  * came, because a rolling upgrade starts from the previous release.
  */
 public enum FeatureGate {
+  ATOMIC_SCANS(ClusterLevel.FIVE, "an atomic scan"),
   SLICES(ClusterLevel.FIVE, "a write of over 64 clauses across partitions"),
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),
   SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment");

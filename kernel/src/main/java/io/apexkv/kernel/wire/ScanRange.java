@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * A parsed payload of SCAN. One instance is used again and again.
  *
  * <pre>
- *   group u64 · options u8 · limit u32 · prefix · from · to
+ *   group u64 · options u8 · limit u32 · prefix · from · to · with ATOMIC: continuation
  * </pre>
  *
  * <p>It asks for the keys that begin with {@code prefix}, are at least {@code from}, and are below
@@ -22,6 +22,21 @@ public final class ScanRange {
 
   /** Option: each key comes with its version, creation and value. */
   public static final int VALUES = 2;
+
+  /** Option: all pages together show one moment. Each row ends with a TTL in ms, or a code. */
+  public static final int ATOMIC = 4;
+
+  /** Option of an atomic scan's page: all earlier rows are void. */
+  public static final int RESTART = 8;
+
+  /** Option of an atomic scan's page: its rows are changes. Other rows come in key order. */
+  public static final int CHANGES = 16;
+
+  /** Code of a row: the key has no TTL. */
+  public static final long NO_TTL = -1;
+
+  /** Code of a row: the key was removed. */
+  public static final long REMOVED = -2;
 
   /** What stands before the three strings. */
   public static final int FIXED_BYTES = 13;
@@ -39,6 +54,11 @@ public final class ScanRange {
   private int options;
   private int limit;
 
+  // The payload that was parsed.
+  private ByteBuffer source = lower;
+  private int sourceOffset;
+  private int continuationAt;
+
   /** Nothing is parsed yet. */
   public ScanRange() {}
 
@@ -52,8 +72,8 @@ public final class ScanRange {
       return "MALFORMED: a SCAN has group, options, limit, prefix, from and to";
     }
     options = buffer.get(offset + Long.BYTES) & 0xFF;
-    if ((options & ~(BACKWARDS | VALUES)) != 0) {
-      return "UNSUPPORTED: of the options of SCAN only 1 (backwards) and 2 (values) exist";
+    if ((options & ~(BACKWARDS | VALUES | ATOMIC)) != 0 || (isAtomic() && isBackwards())) {
+      return "UNSUPPORTED: the options of SCAN are 2 (values), and 1 (backwards) or 4 (atomic)";
     }
     int wanted = buffer.getInt(offset + Long.BYTES + 1);
     limit = wanted <= 0 ? MOST_KEYS : Math.min(wanted, MOST_KEYS);
@@ -73,7 +93,14 @@ public final class ScanRange {
     if (problem != null) {
       return problem;
     }
-    if (behind(buffer, to) != end) {
+    source = buffer;
+    sourceOffset = offset;
+    continuationAt = behind(buffer, to);
+    if (isAtomic()) {
+      if (end - continuationAt < Integer.BYTES || behind(buffer, continuationAt) != end) {
+        return "MALFORMED: an atomic SCAN ends with a continuation, which is empty at first";
+      }
+    } else if (behind(buffer, to) != end) {
       return "MALFORMED: " + (end - behind(buffer, to)) + " bytes follow the last field";
     }
     beginWith(buffer, prefix + Integer.BYTES, buffer.getInt(prefix));
@@ -120,7 +147,8 @@ public final class ScanRange {
     }
   }
 
-  private void raiseLower(ByteBuffer buffer, int from, int length) {
+  /** Leaves out the keys below this one. */
+  public void raiseLower(ByteBuffer buffer, int from, int length) {
     if (!isBelow(buffer, from, length)) {
       Bytes.copy(buffer, from, lower, 0, length);
       lowerLength = length;
@@ -186,6 +214,36 @@ public final class ScanRange {
 
   public boolean isBackwards() {
     return (options & BACKWARDS) != 0;
+  }
+
+  public boolean isAtomic() {
+    return (options & ATOMIC) != 0;
+  }
+
+  /** The group of the parsed payload. Like the next two, it reads the payload's buffer. */
+  public long group() {
+    return source.getLong(sourceOffset);
+  }
+
+  public ByteBuffer prefix() {
+    return string(sourceOffset + FIXED_BYTES);
+  }
+
+  /** Only an atomic scan has one. */
+  public ByteBuffer continuation() {
+    return string(continuationAt);
+  }
+
+  private ByteBuffer string(int at) {
+    return source.slice(at + Integer.BYTES, source.getInt(at));
+  }
+
+  /** Writes what stands before the keys of a PAGE. */
+  public static void putPageHead(ByteBuffer buffer, int at, long index, int options, int count) {
+    buffer
+        .putLong(at, index)
+        .put(at + Long.BYTES, (byte) options)
+        .putInt(at + Long.BYTES + 1, count);
   }
 
   public boolean wantsValues() {

@@ -223,8 +223,8 @@ final class ScanTest extends OneGroupFixture {
         "TOO_LARGE: 'to' has at most 4096 bytes, this one has 4097",
         scan(0, 0, "", "", "k".repeat(4097)));
     assertRefused(
-        "UNSUPPORTED: of the options of SCAN only 1 (backwards) and 2 (values) exist",
-        scan(4, 0, "", "", ""));
+        "UNSUPPORTED: the options of SCAN are 2 (values), and 1 (backwards) or 4 (atomic)",
+        scan(8, 0, "", "", ""));
     for (long group : new long[] {-1, 0, 2}) {
       assertRefused(
           "WRONG_GROUP: this node has no group " + group,

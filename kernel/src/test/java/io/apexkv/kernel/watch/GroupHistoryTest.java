@@ -58,7 +58,15 @@ final class GroupHistoryTest implements GroupHistory.Clock {
     row.putLong(applied + 1).put((byte) ChangeRow.PUT).putInt(key.length()).put(bytes(key));
     rows.add(new Row(applied + 1, key, row.putInt(value.length).put(value).array()));
     history.record(
-        ChangeRow.PUT, bytes(key), 0, key.length(), ByteBuffer.wrap(value), 0, value.length, null);
+        ChangeRow.PUT,
+        bytes(key),
+        0,
+        key.length(),
+        ByteBuffer.wrap(value),
+        0,
+        value.length,
+        null,
+        null);
   }
 
   private WatchCursor watch(String prefix, long after) {

@@ -36,11 +36,11 @@ final class ReadyWatchesTest implements GroupHistory.Clock {
     ByteBuffer key = ByteBuffer.wrap(new byte[] {1});
     history.startRecording();
     WatchCursor live = watch(key);
-    history.record(ChangeRow.PUT, key, 0, 1, key, 0, 1, null);
+    history.record(ChangeRow.PUT, key, 0, 1, key, 0, 1, null, null);
     live.read(ByteBuffer.allocate(100), 0, 100);
     WatchCursor late = watch(ByteBuffer.wrap(new byte[] {2}));
     watch(ByteBuffer.wrap(new byte[] {3}));
-    history.record(ChangeRow.PUT, key, 0, 1, key, 0, 1, null);
+    history.record(ChangeRow.PUT, key, 0, 1, key, 0, 1, null, null);
     assertSame(live, turns.next());
     assertSame(late, turns.next(), "nor do those starve");
   }

@@ -16,6 +16,8 @@ import io.apexkv.client.Lease;
 import io.apexkv.client.Lock;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.KeyValue;
+import io.apexkv.client.core.Scan;
+import io.apexkv.client.core.Transaction;
 import io.apexkv.tools.trial.TrialCluster;
 import io.apexkv.tools.trial.TrialSnapshot.State;
 import java.io.ByteArrayInputStream;
@@ -29,7 +31,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,6 +117,47 @@ class ExchangeEndToEndTest {
         {"apexkv":"end","keys":0}
         """,
         apex("export", "--keyspace", "carts", "--prefix", "word").ended(0).out());
+  }
+
+  @Test
+  @Order(2)
+  void exportAndAtomicScansShowOneMomentBesideAWriter() {
+    IntStream.range(0, 3_000)
+        .mapToObj(i -> client.putAsync("moved:m" + i, ""))
+        .toList()
+        .forEach(CompletableFuture::join);
+    client.put("moved:a", "");
+    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!isOver.get()) {
+                client.transact(new Transaction().delete("moved:a").put("moved:z", ""));
+                client.transact(new Transaction().delete("moved:z").put("moved:a", ""));
+              }
+            },
+            Thread::startVirtualThread);
+    try {
+      for (int i = 0; i < 5; i++) {
+        assertSays("\"keys\":3001}", apex("export", "--prefix", "moved:").ended(0).out());
+        assertEquals(
+            3_001, apex("cli", "KEYS", "moved:", "--atomic").ended(0).out().lines().count());
+        assertEquals(3_001, client.scanAtomic(Scan.prefix("moved:")).size());
+      }
+    } finally {
+      isOver.set(true);
+      writer.join();
+    }
+    assertEquals(
+        List.of("moved:m999", "moved:m998"),
+        client.scanAtomic(Scan.prefix("moved:").backwards().keysOnly().limit(2)).stream()
+            .map(KeyValue::keyText)
+            .toList());
+    client
+        .keys(Scan.prefix("moved:"))
+        .map(client::deleteAsync)
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   @Test

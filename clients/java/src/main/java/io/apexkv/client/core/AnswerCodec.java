@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 
 /** Decodes the payloads of answers. */
@@ -49,8 +50,7 @@ final class AnswerCodec {
           command == ClientCommand.TXN || command == ClientCommand.GET_ITEM
               ? ResultsCodec.decode(buffer, offset, length)
               : null;
-      case ClientAnswer.PAGE ->
-          command == ClientCommand.SCAN ? PageCodec.decode(buffer, offset, length) : null;
+      case ClientAnswer.PAGE -> command == ClientCommand.SCAN ? page(buffer, offset, length) : null;
       case ClientAnswer.STAMPED ->
           command == ClientCommand.IN_KEYSPACE ? stamped(buffer, offset, length) : null;
       case ClientAnswer.PONG -> command == ClientCommand.PING && length == 0 ? PONG : null;
@@ -69,6 +69,14 @@ final class AnswerCodec {
   /** A payload that is one string, such as an error's message; null if it is not. */
   static @Nullable String text(ByteBuffer buffer, int offset, int length) {
     return isString(buffer, offset, length) ? Text.ascii(buffer, offset + 4, length - 4) : null;
+  }
+
+  /** A page, or the bytes of an {@link AtomicPage}. */
+  private static @Nullable Outcome page(ByteBuffer buffer, int offset, int length) {
+    return length >= ScanRange.PAGE_HEAD_BYTES
+            && (buffer.get(offset + Long.BYTES) & ScanRange.ATOMIC) != 0
+        ? new Outcome.Value(new ByteRange().set(buffer, offset, length).toArray())
+        : PageCodec.decode(buffer, offset, length);
   }
 
   private static boolean isRead(int command) {

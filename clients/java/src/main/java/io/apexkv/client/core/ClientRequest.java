@@ -206,6 +206,23 @@ public final class ClientRequest {
     return new ClientRequest(ClientCommand.SCAN, null, frame, 0);
   }
 
+  /**
+   * The next request of an atomic scan. Ends with a {@link Outcome.Value} for {@link
+   * AtomicPage#decode}.
+   *
+   * @param continuation of the last page; empty at first
+   */
+  public static ClientRequest scanAtomic(Scan scan, Placement placement, byte[] continuation) {
+    long group =
+        continuation.length == 0
+            ? scan.groups(placement).getFirst()
+            : ByteBuffer.wrap(continuation).getLong();
+    ByteBuffer frame = ByteBuffer.allocate(PARTS + scan.payloadBytes() + 4 + continuation.length);
+    scan.atomic().encode(group, frame.slice(PARTS, scan.payloadBytes()));
+    string(frame, PARTS + scan.payloadBytes(), continuation);
+    return new ClientRequest(ClientCommand.SCAN, null, frame, 0);
+  }
+
   /** Reads a key of a quorum keyspace, of 1 to 4,090 bytes. Ends with {@link Stamped}. */
   public static ClientRequest getIn(String keyspace, byte[] key) {
     return inKeyspace(keyspace, ClientCommand.GET, key, 0);

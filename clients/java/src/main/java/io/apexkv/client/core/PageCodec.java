@@ -36,7 +36,7 @@ final class PageCodec {
         : new Page(Collections.unmodifiableList(items), index, rest);
   }
 
-  private static @Nullable KeyValue item(ByteBuffer payload, boolean hasValue) {
+  static @Nullable KeyValue item(ByteBuffer payload, boolean hasValue) {
     byte[] key = string(payload);
     if (key == null || (hasValue && payload.remaining() < 2 * Long.BYTES)) {
       return null;

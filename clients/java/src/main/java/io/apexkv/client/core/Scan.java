@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 
 /**
@@ -121,6 +122,16 @@ public final class Scan {
    */
   public List<Long> groups(Placement placement) {
     return placement.groupsOfPrefix(ByteBuffer.wrap(prefix));
+  }
+
+  /** The items of a sorted map, in this scan's order and within its limit. */
+  public List<KeyValue> select(NavigableMap<byte[], KeyValue> items) {
+    return (isBackwards() ? items.descendingMap() : items).values().stream().limit(limit).toList();
+  }
+
+  /** The same keys for an atomic scan, whose pages have no order and no limit. */
+  Scan atomic() {
+    return new Scan(prefix, from, to, (options & ScanRange.VALUES) | ScanRange.ATOMIC, ALL.limit);
   }
 
   boolean isBackwards() {

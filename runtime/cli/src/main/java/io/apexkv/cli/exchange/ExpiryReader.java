@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Gatherers;
 
 /**
- * Looks up the expiry of scanned keys of the default keyspace, because a scan does not return it.
- * Value and expiry are always consistent: if the key has changed since the scan, both are read
+ * Looks up the expiry of scanned keys of the default keyspace, because a plain scan does not return
+ * it. Value and expiry are always consistent: if the key has changed since the scan, both are read
  * again in one transaction.
  */
 final class ExpiryReader {

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,8 +42,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Writes the keys of a running cluster as JSON lines.",
       "Each line has a key with its value, expiry and keyspace. 'apex import' reads them.",
-      "An export is not a snapshot: it contains every key that exists throughout, but"
-          + " may miss concurrent writes. Leased keys become plain keys with a TTL. Locks and"
+      "The default keyspace is exported as it was at one moment. Quorum keyspaces are scanned,"
+          + " and may miss concurrent writes. Leased keys become plain keys with a TTL. Locks and"
           + " history keyspaces are skipped."
     },
     sortOptions = false,
@@ -226,7 +227,8 @@ public final class ExportCommand extends ApexCommand {
             prepare(keyspace, map, access, line);
           }
         }
-        Exporter run = new Exporter(access.client(), scan, output, new KeyProgress(line));
+        Path spool = file != null ? file : Path.of(System.getProperty("java.io.tmpdir"), "export");
+        Exporter run = new Exporter(access.client(), scan, output, spool, new KeyProgress(line));
         if (hasBar && line.moves()) {
           run.beginCounting(keyspaces);
         }
@@ -283,6 +285,7 @@ public final class ExportCommand extends ApexCommand {
         .add("expiringKeys", run.expiring())
         .add("locksLeftOut", run.locks())
         .add("keyspaces", keyspaces)
+        .add("atomic", run.isAtomic())
         .add("doubts", warnings);
   }
 
@@ -298,7 +301,13 @@ public final class ExportCommand extends ApexCommand {
       run.keysByKeyspace()
           .forEach((name, keys) -> lines.add("  " + name + ": " + Amounts.count(keys, "key")));
     }
-    lines.add("It is no snapshot: writes during the export may or may not be in it.");
+    if (!run.isAtomic()) {
+      lines.add(
+          "It shows no single moment, because the cluster is at level 4: writes during the export"
+              + " may or may not be in it.");
+    } else if (!Set.of(KeyspaceSettings.DEFAULT_NAME).containsAll(run.keysByKeyspace().keySet())) {
+      lines.add("Writes to quorum keyspaces during the export may or may not be in it.");
+    }
     if (run.expiring() > 0) {
       lines.add(
           "With an expiry: " + Amounts.count(run.expiring(), "key") + ". No key keeps its lease.");

@@ -1,12 +1,18 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.core.AtomicPage;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.LockQueue;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -25,14 +31,20 @@ final class Exporter {
   private final Scan scan;
   private final ExportOutput output;
   private final KeyProgress progress;
+  private final Path spoolNeighbor;
   private final LockQueue queue = new LockQueue();
   private final Map<String, Long> keysByKeyspace = new LinkedHashMap<>();
   private CompletableFuture<Long> total = new CompletableFuture<>();
   private long keys;
   private long expiring;
   private long locks;
+  private long spooledRows;
+  private boolean isAtomic = true;
 
-  Exporter(ApexClient client, Scan scan, ExportOutput output, KeyProgress progress) {
+  /** Its temporary files are in the directory of {@code spoolNeighbor}. */
+  Exporter(
+      ApexClient client, Scan scan, ExportOutput output, Path spoolNeighbor, KeyProgress progress) {
+    this.spoolNeighbor = spoolNeighbor;
     this.client = client;
     this.scan = scan;
     this.output = output;
@@ -79,16 +91,47 @@ final class Exporter {
   }
 
   private void writeDefault() throws IOException {
+    try (KeySpool spool = new KeySpool(spoolNeighbor, KeySpool.RUN_BYTES)) {
+      client.scanAtomic(scan, page -> spool(page, spool));
+      spool.drain(this::writeUnlessLock);
+    } catch (UncheckedIOException failed) {
+      throw failed.getCause();
+    } catch (FailedException failed) {
+      String error = ErrorCause.unwrap(String.valueOf(failed.getMessage()));
+      if (!ErrorCause.LEVEL_TOO_LOW.matches(error) && !ErrorWord.UNSUPPORTED.matches(error)) {
+        throw failed;
+      }
+      isAtomic = false;
+      writePageByPage();
+    }
+  }
+
+  private void spool(AtomicPage page, KeySpool spool) {
+    try {
+      spool.add(page, System.currentTimeMillis());
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    spooledRows += page.rows().size();
+    progress.show(spooledRows, spooledRows, 0);
+  }
+
+  /** For a cluster at level 4, which has no atomic scan. */
+  private void writePageByPage() throws IOException {
     ExpiryReader expiries = new ExpiryReader(client);
     Iterator<KeyValue> scanned = scan(KeyspaceSettings.DEFAULT_NAME, scan).iterator();
     while (scanned.hasNext()) {
       for (PortableEntry key : expiries.read(nextBatch(scanned))) {
-        if (isLock(key)) {
-          locks++;
-        } else {
-          write(key);
-        }
+        writeUnlessLock(key);
       }
+    }
+  }
+
+  private void writeUnlessLock(PortableEntry key) throws IOException {
+    if (isLock(key)) {
+      locks++;
+    } else {
+      write(key);
     }
   }
 
@@ -123,6 +166,11 @@ final class Exporter {
     keys++;
     expiring += key.expiry() == null ? 0 : 1;
     progress.show(keys, keys, total.getNow(0L));
+  }
+
+  /** Whether the default keyspace, if it was exported, shows one moment. */
+  boolean isAtomic() {
+    return isAtomic;
   }
 
   long keys() {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.repl;
 
+import io.apexkv.client.core.AtomicPage;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.MergedScan;
@@ -9,8 +10,10 @@ import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.console.text.ValueText;
+import io.apexkv.kernel.wire.Placement;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 
 /** Runs SCAN or KEYS, and prints a line for each key as its page comes. */
 final class ScanRun {
@@ -74,6 +77,11 @@ final class ScanRun {
   }
 
   private Iterator<KeyValue> items() {
+    if (!keyspace.isDefault() && listing.isAtomic()) {
+      throw new Unanswered(
+          new Outcome.Failed(
+              "UNSUPPORTED: a quorum keyspace has no atomic scan; leave out --atomic"));
+    }
     if (!keyspace.isDefault()) {
       return new MergedScan(
           listing.scan(),
@@ -81,11 +89,30 @@ final class ScanRun {
           (_, scan) -> () -> ask(ClientRequest.scanIn(keyspace.name(), scan), Page.class));
     }
     Outcome.Described cluster = ask(ClientRequest.describe(null), Outcome.Described.class);
+    if (listing.isAtomic()) {
+      return atomicItems(cluster.description().placement()).iterator();
+    }
     List<Long> groups = listing.scan().groups(cluster.description().placement());
     return new MergedScan(
         listing.scan(),
         groups,
         (group, scan) -> () -> ask(ClientRequest.scan(group, scan), Page.class));
+  }
+
+  private List<KeyValue> atomicItems(Placement placement) {
+    NavigableMap<byte[], KeyValue> items = AtomicPage.newMap();
+    byte[] continuation = {};
+    do {
+      ClientRequest request = ClientRequest.scanAtomic(listing.scan(), placement, continuation);
+      AtomicPage page = AtomicPage.decode(ask(request, Outcome.Value.class).bytes());
+      if (page == null) {
+        throw new Unanswered(
+            new Outcome.Failed("MALFORMED: the answer is no page of an atomic scan"));
+      }
+      page.applyTo(items);
+      continuation = page.continuation();
+    } while (continuation.length > 0);
+    return listing.scan().select(items);
   }
 
   private <T extends Outcome> T ask(ClientRequest request, Class<T> expected) {

@@ -9,17 +9,22 @@ final class ScanWords {
   private ScanWords() {}
 
   /** Takes all words: a prefix, which may be missing, and then options. */
-  static Scan read(Verb verb, CommandWords words) throws BadLine {
+  static Statement.Listing read(Verb verb, CommandWords words) throws BadLine {
     Word word = words.next();
     Scan scan = Scan.all();
     if (word != null && (word.quoted() || !word.text().startsWith("--"))) {
       scan = Scan.prefix(prefix(word));
       word = words.next();
     }
+    boolean isAtomic = false;
     for (; word != null; word = words.next()) {
-      scan = with(word, scan, verb, words);
+      if (!word.quoted() && word.text().equals("--atomic")) {
+        isAtomic = true;
+      } else {
+        scan = with(word, scan, verb, words);
+      }
     }
-    return verb == Verb.KEYS ? scan.keysOnly() : scan;
+    return new Statement.Listing(verb, verb == Verb.KEYS ? scan.keysOnly() : scan, isAtomic);
   }
 
   /** Users of Redis write {@code user:*}. A star that is part of the prefix needs quotes. */
@@ -41,7 +46,7 @@ final class ScanWords {
       case "--backwards" -> scan.backwards();
       default ->
           throw new BadLine(
-              "expected --from key, --to key, --limit number or --backwards, but got '"
+              "expected --from key, --to key, --limit number, --backwards or --atomic, but got '"
                   + option.text()
                   + "'.");
     };

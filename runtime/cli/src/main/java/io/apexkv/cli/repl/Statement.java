@@ -50,7 +50,7 @@ sealed interface Statement {
   }
 
   /** SCAN or KEYS. */
-  record Listing(Verb verb, Scan scan) implements Statement {}
+  record Listing(Verb verb, Scan scan, boolean isAtomic) implements Statement {}
 
   /** A watch, which ends after {@code count} changes. */
   record Follow(WatchRequest request, long count) implements Statement {}
@@ -166,7 +166,7 @@ sealed interface Statement {
       case CAD, GETSET, INCR, APPEND, PUTEX, EXPIRE, PERSIST, TTL, TXN -> transact(verb, words);
       case LEASE, PUTIN, RENEW, REVOKE, LOCK, RELOCK, UNLOCK -> transact(verb, words);
       case FENCED -> fenced(next(verb, words).name(), token(next(verb, words)), parse(words));
-      case SCAN, KEYS -> new Listing(verb, ScanWords.read(verb, words));
+      case SCAN, KEYS -> ScanWords.read(verb, words);
       case WATCH -> WatchWords.read(words);
       case USE -> new Use(new ChosenKeyspace(next(verb, words).text()));
       case PING -> new Ping();

@@ -110,7 +110,7 @@ enum Verb {
   SCAN(
       "SCAN [prefix]",
       "prints keys and their values in key order; --from key: begins with it; --to key: ends before"
-          + " it; --limit 10; --backwards",
+          + " it; --limit 10; --backwards; --atomic: as they were at one moment",
       "SCAN user: --limit 10",
       0,
       "RANGE GETRANGE"),

@@ -31,6 +31,8 @@ public enum ExtraWorkload {
   SALVAGE,
   /** Transactions span partitions. A separate {@link SwarmOption} enables this. */
   CROSS_PARTITION,
+  /** A client runs atomic scans beside a writer. Its feature adds this to some plans. */
+  ATOMIC_SCANS,
   /** The second quorum keyspace is sloppy, and leaves a server free to keep hints. */
   HINTS,
   /** Clients slow down once a run is expensive. Every seed has this. */

@@ -23,6 +23,7 @@ import io.apexkv.sim.feature.restores.RestoreFeature;
 import io.apexkv.sim.feature.retries.RetryFeature;
 import io.apexkv.sim.feature.revisions.MvccFeature;
 import io.apexkv.sim.feature.salvage.SalvageFeature;
+import io.apexkv.sim.feature.scans.AtomicScanFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
@@ -69,6 +70,7 @@ public final class Features {
           InspectionFeature.KIND,
           UserFeature.KIND,
           CrossPartitionFeature.KIND,
+          AtomicScanFeature.KIND,
           ParkingFeature.KIND,
           DiskCorruptionFeature.KIND,
           RaftFeature.KIND,

@@ -1,15 +1,15 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.List;
 
 /**
  * KEYS and SCAN. An array begins with its length, so the keys are collected first, in {@link
- * HeldMemory}. Then they are written one page at a time, as fast as the client reads.
+ * ListedKeys}. Then they are written one page at a time, as fast as the client reads.
  */
 final class KeyListing implements Errand {
 
@@ -19,7 +19,8 @@ final class KeyListing implements Errand {
   /** More than Redis' 10, because each cursor takes a log entry. */
   private static final int USUAL_COUNT = 100;
 
-  private static final int PAGE_OBJECT_BYTES = 96;
+  /** About four seconds, as long as a request waits for a leader. */
+  private static final int MAX_NAPS = 800;
 
   /** Of a cursor: Redis' have 64 bits. */
   private static final int MOST_DIGITS = 20;
@@ -34,9 +35,13 @@ final class KeyListing implements Errand {
   private final Kind kind;
   private final KeyWalk walk;
   private final long mostKeys;
+  private final ListedKeys keys;
 
-  /** Each has keys, as a u16 length and the bytes. */
-  private final ArrayDeque<ByteBuffer> pages = new ArrayDeque<>();
+  /** Whether the reply must show one moment. */
+  private boolean isAtomic;
+
+  /** Counts the waits for a node that does not know the cluster's level yet. */
+  private int naps;
 
   /** False for a SCAN of a type that no key has. */
   private boolean wantsStrings = true;
@@ -50,7 +55,6 @@ final class KeyListing implements Errand {
   /** Where the next SCAN goes on. */
   private ScanCursors.@Nullable Cursor next;
 
-  private int count;
   private boolean isWriting;
 
   private KeyListing(Conversation talk, Kind kind, KeyPattern pattern, long mostKeys) {
@@ -58,6 +62,11 @@ final class KeyListing implements Errand {
     this.kind = kind;
     this.walk = new KeyWalk(talk, pattern);
     this.mostKeys = mostKeys;
+    keys = new ListedKeys(talk);
+    isAtomic =
+        kind != Kind.SCAN
+            && !talk.isInQuorumKeyspace()
+            && talk.port.atomicity != RedisAtomicity.PARTITION;
   }
 
   /** Redis' KEYS. */
@@ -131,13 +140,15 @@ final class KeyListing implements Errand {
 
   @Override
   public boolean step() {
-    if (talk.isOwed() || (isWriting && pages.isEmpty())) {
+    if (talk.isOwed() || (isWriting && keys.isEmpty())) {
       return false;
     }
     if (isWriting) {
-      write(pages.removeFirst());
+      write(keys.removeFirstPage());
     } else if (isLookingUp) {
       talk.port.sharedCursors.ask(cursorNumber, talk);
+    } else if (walk.hasEnded() && keys.applyChanges()) {
+      return true;
     } else if (walk.hasEnded() || walk.seenKeys() >= mostKeys) {
       if (!walk.hasEnded() && next == null) {
         next = walk.pause(cursorNumber);
@@ -147,10 +158,12 @@ final class KeyListing implements Errand {
       }
       writeHead();
       isWriting = true;
+    } else if (isAtomic) {
+      walk.askAtomic();
     } else {
       walk.ask(mostKeys - walk.seenKeys());
     }
-    if (isWriting && pages.isEmpty() && kind == Kind.TEXT) {
+    if (isWriting && keys.isEmpty() && kind == Kind.TEXT) {
       talk.port.out.raw('\n');
     }
     return true;
@@ -161,7 +174,7 @@ final class KeyListing implements Errand {
     if (next != null) {
       talk.port.sharedCursors.stored(answer);
     } else if (answer.isFailure()) {
-      throw answer.failure();
+      refused(answer.failure());
     } else if (isLookingUp) {
       ScanCursors.Cursor found = ReplicatedScanCursors.read(cursorNumber, answer);
       if (found == null) {
@@ -169,21 +182,21 @@ final class KeyListing implements Errand {
       }
       walk.goOnAt(found);
       isLookingUp = false;
+    } else if (isAtomic) {
+      walk.readAtomic(answer, keys);
     } else {
-      keep(walk.read(answer));
+      List<byte[]> found = walk.read(answer);
+      keys.add(walk.group(), wantsStrings ? found : List.of());
     }
   }
 
-  private void keep(List<byte[]> keys) {
-    if (keys.isEmpty() || !wantsStrings) {
-      return;
+  /** A cluster that is held at level 4 has no atomic scan. */
+  private void refused(RedisError error) {
+    if (error.is(ErrorCause.LEVEL_TOO_LOW)) {
+      isAtomic = false;
+    } else if (!error.is(ErrorCause.MAP_LOADING) || ++naps > MAX_NAPS || !talk.sink().nap()) {
+      throw error;
     }
-    int bytes = keys.stream().mapToInt(key -> Short.BYTES + key.length).sum();
-    talk.hold(PAGE_OBJECT_BYTES + bytes);
-    ByteBuffer page = ByteBuffer.allocate(bytes);
-    keys.forEach(key -> page.putShort((short) key.length).put(key));
-    pages.addLast(page);
-    count += keys.size();
   }
 
   private void writeHead() {
@@ -197,7 +210,7 @@ final class KeyListing implements Errand {
       out.array(2);
       out.bulk(Long.toString(next == null ? 0 : next.number()));
     }
-    out.array(count);
+    out.array(keys.count());
   }
 
   private void write(ByteBuffer page) {

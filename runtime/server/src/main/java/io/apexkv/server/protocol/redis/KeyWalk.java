@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * A walk through the keys of all groups, page by page. Each page is a linearizable read. The walk
  * as a whole is not: it finds each key once that is there all the time. A quorum keyspace counts as
- * one partition, whose pages are quorum reads.
+ * one partition, whose pages are quorum reads. An atomic walk shows one moment instead.
  */
 final class KeyWalk {
 
@@ -19,7 +19,13 @@ final class KeyWalk {
   private final Conversation talk;
   private final KeyPattern pattern;
   private int partition;
+
+  /** Of an atomic walk: its continuation. */
   private byte[] from = new byte[0];
+
+  /** The group that was asked last. */
+  private long group;
+
   private long seenKeys;
 
   KeyWalk(Conversation talk, KeyPattern pattern) {
@@ -71,9 +77,47 @@ final class KeyWalk {
    */
   void ask(long mostKeys) {
     int limit = (int) Math.min(mostKeys, ScanRange.MOST_KEYS);
-    long group = talk.isInQuorumKeyspace() ? 0 : talk.port.placement.groupAt(partition);
+    group = talk.isInQuorumKeyspace() ? 0 : talk.port.placement.groupAt(partition);
     talk.port.frame.scan(group, limit, pattern.prefix(), from);
     talk.request();
+  }
+
+  long group() {
+    return group;
+  }
+
+  /** Like {@link #ask}, for an atomic walk. Its answer is for {@link #readAtomic}. */
+  void askAtomic() {
+    group =
+        from.length == 0
+            ? talk.port.placement.groupsOfPrefix(ByteBuffer.wrap(pattern.prefix())).getFirst()
+            : ByteBuffer.wrap(from).getLong();
+    talk.port.frame.scanAtomic(group, pattern.prefix(), from);
+    talk.request();
+  }
+
+  /** Moves behind an atomic walk's page, and adds its matching rows to a list. */
+  void readAtomic(AnswerReader page, ListedKeys list) {
+    ByteBuffer buffer = page.buffer();
+    int options = buffer.get(page.payload() + Long.BYTES);
+    if ((options & ScanRange.RESTART) != 0) {
+      list.clear();
+    }
+    int at = page.payload() + ScanRange.PAGE_HEAD_BYTES;
+    List<byte[]> keys = new ArrayList<>();
+    for (int left = buffer.getInt(at - Integer.BYTES); left > 0; left--) {
+      int ttlAt = at + Integer.BYTES + buffer.getInt(at);
+      boolean matches = pattern.matches(buffer, at + Integer.BYTES, buffer.getInt(at));
+      if (matches && (options & ScanRange.CHANGES) != 0) {
+        list.change(group, string(buffer, at), buffer.getLong(ttlAt) != ScanRange.REMOVED);
+      } else if (matches) {
+        keys.add(string(buffer, at));
+      }
+      at = ttlAt + Long.BYTES;
+    }
+    list.add(group, keys);
+    from = string(buffer, at);
+    partition = from.length == 0 ? talk.port.placement.partitions() : 0;
   }
 
   /** Moves behind a page, and returns its matching keys. */

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.server.protocol.codec.Codec;
 import java.nio.ByteBuffer;
 
@@ -64,6 +65,12 @@ final class RequestFrame {
   void scan(long group, int limit, byte[] prefix, byte[] from) {
     begin(ClientCommand.SCAN).putLong(group).putByte(0).putInt(limit);
     putString(prefix).putString(from).putInt(0);
+  }
+
+  /** The same for an atomic scan. */
+  void scanAtomic(long group, byte[] prefix, byte[] continuation) {
+    begin(ClientCommand.SCAN).putLong(group).putByte(ScanRange.ATOMIC).putInt(0);
+    putString(prefix).putInt(0).putInt(0).putString(continuation);
   }
 
   RequestFrame putByte(int value) {

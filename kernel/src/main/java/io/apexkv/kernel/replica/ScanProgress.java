@@ -1,0 +1,211 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.wire.Operation;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.ScanRange;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * How far an atomic scan is. The client keeps it as its continuation, so nodes keep nothing.
+ *
+ * <p>The scan reads the pages of one group after the other. Then it takes a <i>cut</i>: each
+ * group's version at one moment. Finally it reads each group's changes between its first page and
+ * the cut. A key that has no such change still had its page's value at the cut. A lone group's cut
+ * is its last page.
+ *
+ * <p>Between pages it <i>polls</i> the changes of the groups in turn, so that a long scan stays
+ * within their histories. If a history is lost nevertheless, the scan restarts.
+ *
+ * <pre>
+ *   group u64 · restarts u8 · scanning u16 · polled u16 · flags u8 · pages u64 · sentRows u32
+ *   for each group: position u64 · cut u64
+ *   cursor
+ * </pre>
+ *
+ * <p>A forged continuation gives only its sender a wrong result, and no key outside its range.
+ */
+public final class ScanProgress {
+
+  /** What the next request does. */
+  public enum Step {
+    PAGE,
+    CHANGES,
+    CUT,
+    DONE
+  }
+
+  private static final int MAX_RESTARTS = 3;
+  private static final int PAGES_PER_POLL = 4;
+  private static final int HEAD_BYTES = 26;
+  private static final int POLLING = 1;
+  private static final int HAS_CUT = 2;
+
+  private final List<Long> groups;
+
+  /** By group: the client has all changes from its first page up to this version. */
+  private final long[] positions;
+
+  private final long[] cut;
+  private int restarts;
+
+  /** The number of groups whose pages were all read. */
+  private int scanning;
+
+  private int polled;
+  private int flags;
+
+  /** Counts the pages that were not the last of their group. */
+  private long pages;
+
+  /** The rows of the version after the current group's position that the client already has. */
+  private int sentRows;
+
+  private ByteBuffer cursor = KeySpan.OPEN;
+
+  private ScanProgress(List<Long> groups, int restarts) {
+    this.groups = groups;
+    this.restarts = restarts;
+    positions = new long[groups.size()];
+    cut = new long[groups.size()];
+  }
+
+  /** The progress of a parsed request; null if its continuation or group is invalid. */
+  public static @Nullable ScanProgress of(ScanRange range, Placement placement) {
+    ScanProgress progress = new ScanProgress(placement.groupsOfPrefix(range.prefix()), 0);
+    ByteBuffer bytes = range.continuation();
+    boolean isValid = bytes.capacity() == 0 || progress.decode(bytes);
+    return isValid && progress.group() == range.group() ? progress : null;
+  }
+
+  private boolean decode(ByteBuffer bytes) {
+    int cursorBytes = bytes.capacity() - fixedBytes();
+    if (cursorBytes < 0 || cursorBytes > Operation.MAX_KEY_BYTES) {
+      return false;
+    }
+    restarts = bytes.position(Long.BYTES).get() & 0xFF;
+    scanning = bytes.getChar();
+    polled = bytes.getChar();
+    flags = bytes.get();
+    pages = bytes.getLong();
+    sentRows = bytes.getInt();
+    for (int i = 0; i < cut.length; i++) {
+      positions[i] = bytes.getLong();
+      cut[i] = bytes.getLong();
+    }
+    cursor = KeySpan.copyOf(bytes, fixedBytes(), cursorBytes);
+    boolean isValidPhase =
+        scanning == cut.length ? flags == 0 || flags == HAS_CUT : flags == 0 || flags == POLLING;
+    return scanning <= cut.length && polled < cut.length && isValidPhase && step() != Step.DONE;
+  }
+
+  /** The continuation; empty if the scan is complete. */
+  ByteBuffer encode() {
+    if (step() == Step.DONE) {
+      return KeySpan.OPEN;
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(fixedBytes() + cursor.capacity());
+    bytes.putLong(group()).put((byte) restarts).putChar((char) scanning).putChar((char) polled);
+    bytes.put((byte) flags).putLong(pages).putInt(sentRows);
+    for (int i = 0; i < cut.length; i++) {
+      bytes.putLong(positions[i]).putLong(cut[i]);
+    }
+    return bytes.put(fixedBytes(), cursor, 0, cursor.capacity());
+  }
+
+  /** The length of a continuation without its cursor. */
+  int fixedBytes() {
+    return HEAD_BYTES + 2 * Long.BYTES * cut.length;
+  }
+
+  public Step step() {
+    if (flags == 0) {
+      return scanning < cut.length ? Step.PAGE : Step.CUT;
+    }
+    return current() < cut.length ? Step.CHANGES : Step.DONE;
+  }
+
+  /** The index of the next request's group. */
+  private int current() {
+    if (flags != HAS_CUT) {
+      return flags == POLLING ? polled : scanning % cut.length;
+    }
+    int behind = 0;
+    while (behind < cut.length && positions[behind] == cut[behind]) {
+      behind++;
+    }
+    return behind;
+  }
+
+  private long group() {
+    return groups.get(current());
+  }
+
+  /** Whether all replicas should record changes for it, so that it survives a failover. */
+  boolean isLong() {
+    return pages >= PAGES_PER_POLL;
+  }
+
+  /** The lowest key of the next page; empty at the start of a group. */
+  ByteBuffer cursor() {
+    return cursor;
+  }
+
+  /** A page of this version was read. An empty {@code rest} ends its group. */
+  void paged(long version, ByteBuffer rest) {
+    if (cursor.capacity() == 0) {
+      positions[scanning] = version;
+    }
+    cursor = rest;
+    if (rest.capacity() == 0) {
+      scanning++;
+      if (cut.length == 1) {
+        cutAt(new long[] {version});
+      }
+    } else if (++pages % PAGES_PER_POLL == 0) {
+      polled = polled == 0 ? scanning : polled - 1; // upwards, it might only follow new groups
+      flags = POLLING;
+    }
+  }
+
+  /** Sets the cut: a version for each group, in ascending order of the groups. */
+  void cutAt(long[] versions) {
+    Check.that(step() == Step.CUT, "the cut follows the last page");
+    System.arraycopy(versions, 0, cut, 0, cut.length);
+    flags = HAS_CUT;
+  }
+
+  /** The version after which the next changes begin. */
+  long position() {
+    return positions[current()];
+  }
+
+  int sentRows() {
+    return sentRows;
+  }
+
+  /** The version at which the next changes end, if the group has applied this one. */
+  long target(long applied) {
+    return flags == HAS_CUT ? cut[current()] : applied;
+  }
+
+  /** The client gets all changes up to a version, and some rows of the next one. */
+  void advanced(long version, int rows, long applied) {
+    long target = target(applied);
+    Check.that(version >= position() && version <= target, "changes end at the cut", version);
+    positions[current()] = version;
+    sentRows = rows;
+    if (version == target && flags == POLLING) {
+      flags = 0;
+    }
+  }
+
+  /** The progress after a restart; null if the scan has restarted too often. */
+  @Nullable
+  ScanProgress restarted() {
+    return restarts >= MAX_RESTARTS ? null : new ScanProgress(groups, restarts + 1);
+  }
+}
