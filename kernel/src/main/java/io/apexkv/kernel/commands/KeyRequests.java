@@ -536,12 +536,19 @@ public final class KeyRequests implements CommandHandler {
     if (clauses.isReadOnly()) {
       return null; // the cluster's setting is about writes
     }
+    if (clauses.standsAlone()) {
+      return "REFUSED: GRANT, RENEW and REVOKE take no condition in another partition; give its key"
+          + " the hash tag of the lease's name";
+    }
     if (!maps.map().policy().crossPartitionTransactions()) {
       return maps.mayBeOutdated()
           ? "BUSY: this node still reads the cluster's settings; try again"
-          : clauses.groupsProblem(placement) + (clauses.needsOnePartition() ? "" : POLICY_HINT);
+          : clauses.groupsProblem(placement) + POLICY_HINT;
     }
-    return clauses.needsOnePartition() ? ErrorCause.LEASE_ACROSS_PARTITIONS.message() : null;
+    String refusal = clauses.needsOnePartition() ? maps.refusal(FeatureGate.LEASES_ACROSS) : null;
+    return ErrorCause.LEVEL_TOO_LOW.matches(refusal)
+        ? ErrorCause.LEASE_ACROSS_PARTITIONS.message()
+        : refusal;
   }
 
   /** The group of the parsed request. A transaction belongs to its first key's group. */

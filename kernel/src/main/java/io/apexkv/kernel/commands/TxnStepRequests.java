@@ -6,6 +6,7 @@ import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.log.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.LostKeys;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.Route;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.session.KeptResults;
@@ -19,6 +20,7 @@ import io.apexkv.kernel.txn.TxnCoordinator;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.TxnDecision;
 import io.apexkv.kernel.wire.TxnStep;
@@ -34,6 +36,7 @@ public final class TxnStepRequests implements CommandHandler {
   private final int maxValueBytes;
   private final Answers answers;
   private final Routes routes;
+  private final MapService maps;
   private final TxnCoordinator coordinator;
   private final TransactionEntry part;
   private final Proposal proposal = new Proposal();
@@ -43,13 +46,15 @@ public final class TxnStepRequests implements CommandHandler {
   private boolean isSliced;
 
   public TxnStepRequests(
-      Config config, Answers answers, Routes routes, TxnCoordinator coordinator) {
+      Config config, Answers answers, Routes routes, MapService maps, TxnCoordinator coordinator) {
     this.answers = answers;
     this.routes = routes;
+    this.maps = maps;
     this.coordinator = coordinator;
     node = config.node();
     maxValueBytes = config.limits().maxValueBytes();
     part = new TransactionEntry(config.limits());
+    part.clauses().allowLinks();
   }
 
   @Override
@@ -120,7 +125,7 @@ public final class TxnStepRequests implements CommandHandler {
     int proposalBytes = TxnStep.proposalBytes(frame, entry);
     String problem = part.parse(frame, entry + TxnStep.BODY, bodyBytes - proposalBytes);
     part.attach(proposalBytes);
-    return problem == null && !part.clauses().needsOnePartition();
+    return problem == null && !part.clauses().standsAlone();
   }
 
   /** Sets the proposal and the growth of the parsed clauses, or answers with an error. */
@@ -141,6 +146,9 @@ public final class TxnStepRequests implements CommandHandler {
       return false;
     }
     part.propose(frame, entry, proposal);
+    if (maps.allows(FeatureGate.LEASES_ACROSS) || part.clauses().needsOnePartition()) {
+      proposal.flags(EntryCodec.LEASES_ACROSS);
+    }
     part.growth(growth);
     int intentBytes = Items.bytes(HiddenKeys.BYTES, part.intentBytes());
     // A read leaves nothing behind, so it works in a full memory.
@@ -170,7 +178,7 @@ public final class TxnStepRequests implements CommandHandler {
   }
 
   private boolean append(Request request, GroupService group, MemoryDemand demand) {
-    proposal.flags(EntryCodec.NEEDS_SYNC | (isSliced ? EntryCodec.SLICED : 0));
+    proposal.flags(proposal.flags() | EntryCodec.NEEDS_SYNC | (isSliced ? EntryCodec.SLICED : 0));
     return group.writes().add(request, proposal, demand);
   }
 }

@@ -19,6 +19,7 @@ import io.apexkv.kernel.commands.CutRequests;
 import io.apexkv.kernel.commands.Descriptions;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
+import io.apexkv.kernel.commands.LeaseStepRequests;
 import io.apexkv.kernel.commands.ReadStepRequests;
 import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
@@ -41,6 +42,7 @@ import io.apexkv.kernel.route.HeldRequests;
 import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.lsm.LsmStore;
+import io.apexkv.kernel.txn.ProxyPoller;
 import io.apexkv.kernel.txn.ReadCoordinator;
 import io.apexkv.kernel.txn.StepCalls;
 import io.apexkv.kernel.txn.TxnCoordinator;
@@ -65,6 +67,7 @@ final class RequestSubsystem {
   final ReadCoordinator readCoordinator;
   final ReadSets readSets;
   private final TxnRecovery txnRecovery;
+  private final ProxyPoller proxies;
   private final NodeContext node;
   private final StorageSubsystem storage;
   private final ClientSubsystem clients;
@@ -127,6 +130,7 @@ final class RequestSubsystem {
     clients.forwardAnswers.onLoopback(steps::answered);
     coordinator = new TxnCoordinator(config, node.seed(), clock, life, steps, admission, answers);
     txnRecovery = new TxnRecovery(config, clock, life, services, coordinator);
+    proxies = new ProxyPoller(config.placement(), clock, life, services, steps);
     readSets = replicas.histories.readSets;
     readCoordinator =
         new ReadCoordinator(config, node.seed(), clock, life, steps, readSets, admission, answers);
@@ -147,7 +151,8 @@ final class RequestSubsystem {
             new RevisionRequests(limits, answers, maps, routes, keys, replicaReads),
             keyspaces,
             new ReadStepRequests(answers, routes, replicas.histories),
-            new TxnStepRequests(config, answers, routes, coordinator),
+            new LeaseStepRequests(answers, routes),
+            new TxnStepRequests(config, answers, routes, maps, coordinator),
             new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
             new UserRequests(limits, life, answers, routes, maps, users),
             watches,
@@ -231,6 +236,7 @@ final class RequestSubsystem {
       usedBytes += replicas.appliers.run(budgetBytes - usedBytes);
     }
     txnRecovery.flush();
+    proxies.flush();
     coordinator.flush();
     readCoordinator.flush();
     boolean hadSteps = steps.flush(requests);
@@ -300,6 +306,7 @@ final class RequestSubsystem {
     deadline = Math.min(deadline, replicaReads.nextDeadlineNanos());
     deadline = Math.min(deadline, readCoordinator.nextDeadlineNanos());
     deadline = Math.min(deadline, readSets.nextDeadlineNanos());
+    deadline = Math.min(deadline, proxies.nextDeadlineNanos());
     deadline =
         Math.min(
             deadline, Math.min(coordinator.nextDeadlineNanos(), txnRecovery.nextDeadlineNanos()));

@@ -38,8 +38,9 @@ final class LockWaits {
 
   void want(KeySet keys) {
     wanted.lock(keys.keys(), true);
-    if (keys.span() != null) {
-      spans.add(keys.span());
+    KeySpan span = keys.revoked() == 0 ? keys.span() : KeySpan.ALL; // any key may be in the lease
+    if (span != null) {
+      spans.add(span);
     }
   }
 

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.PendingTtlReset;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
@@ -59,10 +60,6 @@ final class Draft {
 
   /** Null unless items change in place. */
   private @Nullable ItemSlots slots;
-
-  Draft() {
-    this(new Clauses());
-  }
 
   Draft(Clauses clauses) {
     this.clauses = clauses;
@@ -338,6 +335,10 @@ final class Draft {
     return isPresent ? current.expiryField() : Items.NEVER;
   }
 
+  private long reportedExpiry() {
+    return LeaseEnd.reportedMillis(current.expiresAtMillis(), logTimeMillis);
+  }
+
   private long keptLease(boolean isPresent) {
     return isPresent ? current.lease() : Items.NO_LEASE;
   }
@@ -347,6 +348,10 @@ final class Draft {
   }
 
   private boolean putLeased(Engine engine, int clause, boolean isPresent) {
+    long linked = clauses.number(clause);
+    if (linked != 0 && !leases.guardByLink(engine, linked, logTimeMillis)) {
+      return abort(ResultCodes.LEASE_ENDED, clause);
+    }
     if (keptLease(isPresent) != leases.guarded() && !leases.join(engine)) {
       return abort(ResultCodes.LEASE_FULL, clause);
     }
@@ -409,7 +414,7 @@ final class Draft {
 
   private boolean expireIf(int clause) {
     long newMillis = logTimeMillis + ExpiryCondition.timeToLiveMillis(clauses.number(clause));
-    int keysCase = ExpiryCondition.caseOf(current.expiresAtMillis(), newMillis);
+    int keysCase = ExpiryCondition.caseOf(reportedExpiry(), newMillis);
     if ((ExpiryCondition.cases(clauses.number(clause)) & keysCase) == 0) {
       return results.addFound(false);
     }
@@ -432,7 +437,7 @@ final class Draft {
     if (clauses.number(clause) == ClauseKind.LENGTH) {
       return results.addNumber(current.changed(), current.fullLength());
     }
-    long expiresAtMillis = current.expiresAtMillis();
+    long expiresAtMillis = reportedExpiry();
     return results.addNumber(
         current.changed(),
         expiresAtMillis == Items.NEVER ? ResultCodes.NO_EXPIRY : expiresAtMillis - logTimeMillis);
@@ -537,6 +542,11 @@ final class Draft {
   /** Whether a clause makes the last change of its key. */
   boolean changes(int clause) {
     return isFinal[clause];
+  }
+
+  /** Whether a clause has changed its key, even if a later one changes it again. */
+  boolean hasWritten(int clause) {
+    return writer[clause] == clause && itemAfter[clause] != UNCHANGED;
   }
 
   DraftLeases leases() {

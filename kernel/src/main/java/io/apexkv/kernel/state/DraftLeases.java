@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
+import io.apexkv.kernel.store.LeaseLink;
 import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -17,6 +18,7 @@ final class DraftLeases {
   /** The expiry time that marks a lease as revoked. */
   static final long REVOKED = -1;
 
+  private final ValueRef link = new ValueRef();
   private boolean keepsTime;
   private boolean needsName;
   private long guarded;
@@ -36,7 +38,12 @@ final class DraftLeases {
   void prepare(int flags, int keys) {
     knownKeys = keys;
     keepsTime = (flags & EntryCodec.KEEPS_LEASE_TIME) != 0;
-    needsName = (flags & EntryCodec.NAMES_LEASES) != 0;
+    needsName = (flags & (EntryCodec.NAMES_LEASES | EntryCodec.LEASES_ACROSS)) != 0;
+  }
+
+  /** Prepares a COMMIT. Its vote has promised that the lease has capacity. */
+  void prepareCommit() {
+    prepare(0, 1);
   }
 
   void begin() {
@@ -48,9 +55,11 @@ final class DraftLeases {
     return LeaseEnd.of(expiresAtMillis, keepsTime ? timeToLiveMillis : 0);
   }
 
-  /** The lease to which a key leads, if any. */
+  /** The lease to which a key leads, if any. Only its home decides about a proxy. */
   long reachedBy(ValueRef item) {
-    return needsName && item.lease() != item.changed() ? Items.NO_LEASE : item.lease();
+    return LeaseLink.isProxy(item.lease()) || (needsName && item.lease() != item.changed())
+        ? Items.NO_LEASE
+        : item.lease();
   }
 
   /** Records the lease that a condition finds; false unless it is alive and as named (0: any). */
@@ -58,6 +67,12 @@ final class DraftLeases {
     guarded = found;
     guardedEndMillis = endMillis;
     return guarded != Items.NO_LEASE && (named == 0 || named == guarded);
+  }
+
+  /** Like {@link #guard}, for a lease that is reached through its link. */
+  boolean guardByLink(Engine engine, long lease, long nowMillis) {
+    return LeaseLink.find(engine, lease, nowMillis, link)
+        && guard(lease, link.lease(), link.expiryField());
   }
 
   /** Counts a key that joins the guarded lease; false if that is full. */

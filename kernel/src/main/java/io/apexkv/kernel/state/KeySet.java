@@ -1,11 +1,14 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.LeaseStep;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.kernel.wire.TxnStep;
@@ -16,11 +19,28 @@ import java.util.List;
 /**
  * The keys or the key range that a request reads or writes, for conflict checks. It copies the
  * keys, so callers build one only while a group has locked keys.
+ *
+ * @param revoked the {@linkplain #leaseBit bits} of the leases whose keys it may delete
+ * @param onlyRenews whether it renews the lease of its one key, and does nothing else
  */
-public record KeySet(List<ByteBuffer> keys, @Nullable KeySpan span) {
+public record KeySet(
+    List<ByteBuffer> keys, @Nullable KeySpan span, long revoked, boolean onlyRenews) {
 
   public static final KeySet NONE = new KeySet(List.of(), null);
   private static final KeySet ALL = new KeySet(List.of(), KeySpan.ALL);
+
+  public KeySet(List<ByteBuffer> keys, @Nullable KeySpan span) {
+    this(keys, span, 0, false);
+  }
+
+  /** Stands for a lease in a set of 63 bits. Leases that share a bit only cause a needless wait. */
+  static long leaseBit(long lease) {
+    return 1L << Long.remainderUnsigned(Mix.mix64(lease), Long.SIZE - 1);
+  }
+
+  static KeySet ofRevoked(long lease) {
+    return new KeySet(List.of(), null, leaseBit(lease), false);
+  }
 
   public static KeySet ofKey(ByteBuffer buffer, int offset, int length) {
     return new KeySet(List.of(KeySpan.copyOf(buffer, offset, length)), null);
@@ -66,17 +86,29 @@ public record KeySet(List<ByteBuffer> keys, @Nullable KeySpan span) {
   private static KeySet ofCommand(ByteBuffer buffer, int head, int partsBytes) {
     int code =
         LogEntry.hasClauses(buffer, head) ? ClientCommand.TXN : LogEntry.operation(buffer, head);
-    return code == ClientCommand.TXN_STEP
-        ? NONE
-        : of(code, buffer, head + LogEntry.OPERATION_PARTS, partsBytes);
+    if (code != ClientCommand.TXN_STEP) {
+      return of(code, buffer, head + LogEntry.OPERATION_PARTS, partsBytes);
+    }
+    return TxnStep.step(buffer, head) == LeaseStep.END ? ofRevoked(TxnStep.id(buffer, head)) : NONE;
   }
 
   private static KeySet ofClauses(ByteBuffer buffer, int offset, int length) {
     List<ByteBuffer> keys = new ArrayList<>();
+    int last = offset;
     for (int at = offset; at < offset + length; at = Clauses.after(buffer, at)) {
       keys.add(KeySpan.copyOf(buffer, at + Integer.BYTES, buffer.getInt(at)));
+      last = at;
     }
-    return new KeySet(keys, null);
+    boolean isGuarded =
+        keys.size() == 2
+            && Clauses.kindAt(buffer, offset) == ClauseKind.LEASE
+            && KeySpan.compare(keys.getFirst(), keys.getLast()) == 0;
+    long lease = isGuarded ? Clauses.numberAt(buffer, offset) : 0;
+    return switch (Clauses.kindAt(buffer, last)) {
+      case REVOKE -> new KeySet(keys, null, lease == 0 ? Long.MAX_VALUE : leaseBit(lease), false);
+      case RENEW -> new KeySet(keys, null, 0, isGuarded || keys.size() == 1);
+      default -> new KeySet(keys, null);
+    };
   }
 
   private static KeySet ofScan(ByteBuffer buffer, int offset, int length) {

@@ -21,13 +21,15 @@ final class LeaseKeys {
    */
   private static final int WORK_BYTES = 128;
 
+  private final TxnRecords records;
   private final IncrementalKeyTask steps;
   private final Consumer<ValueRef> renew;
   private long newEnd;
   private long changedLease;
   private boolean isCounting;
 
-  LeaseKeys(Engine engine) {
+  LeaseKeys(Engine engine, TxnRecords records) {
+    this.records = records;
     steps = new IncrementalKeyTask(engine, this::allowsMore);
     renew =
         key -> {
@@ -54,6 +56,12 @@ final class LeaseKeys {
    * @param end {@link DraftLeases#REVOKED}, or the new {@link LeaseEnd}
    */
   IncrementalKeyTask change(long lease, long expiresAtMillis, long end) {
+    Check.that(
+        end != DraftLeases.REVOKED
+            || !records.hasIntents()
+            || records.intentOn(KeySet.ofRevoked(lease)) == null,
+        "no intent uses a lease that is revoked",
+        lease);
     newEnd = end;
     changedLease = lease;
     isCounting = false;

@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.LeaseLink;
 import io.apexkv.kernel.store.RangeCursor;
 import io.apexkv.kernel.store.SalvagePolicy;
 import io.apexkv.kernel.store.ValueRef;
@@ -128,13 +129,20 @@ final class StaleValuePurge {
     // A write to a lock keeps its earlier tickets.
     long version = isLock ? item.created() : MvccItems.versionOf(item);
     return MvccItems.isClientKey(item)
+        && !LeaseLink.isLink(item)
         && version <= loss.replayVersion()
         && loss.mayBeShadowed().test(item);
   }
 
-  /** A lease ends with its name key, without which a replayed REVOKE does not find its keys. */
+  /**
+   * A lease ends with its name key, without which a replayed REVOKE does not find its keys. A proxy
+   * ends with its link, without which nobody would poll it.
+   */
   private boolean lacksLeaseName(ValueRef item) {
     long lease = item.lease();
+    if (LeaseLink.isProxy(lease)) {
+      return !LeaseLink.find(engine, lease, 0, new ValueRef());
+    }
     return lease != Items.NO_LEASE
         && lease <= loss.replayVersion()
         && !namedLeases.get((int) lease & LEASE_MASK);

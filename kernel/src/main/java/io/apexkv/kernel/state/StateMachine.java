@@ -10,12 +10,15 @@ import io.apexkv.kernel.state.CurrentEntry.Stage;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LeaseLink;
 import io.apexkv.kernel.store.SalvagePolicy;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.WriteBackpressure;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.LeaseStep;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -49,6 +52,7 @@ public final class StateMachine implements EntryMachine {
   private final KeyEntries keys;
   private final Transactions transactions;
   private final TxnStepEntries txnSteps;
+  private final LeaseStepEntries leaseSteps;
   private final LongTxnEntries longTxns;
   private final TickEntries ticks = new TickEntries(this);
   private final JumpEntries jumps;
@@ -71,7 +75,9 @@ public final class StateMachine implements EntryMachine {
     ttlReset = new TtlReset(engine, sessions, knobs);
     current = new CurrentEntry(versions, knobs);
     keys = new KeyEntries(engine, sessions, dueKeys);
-    transactions = new Transactions(engine, sessions, drafts);
+    LeaseKeys leaseKeys = new LeaseKeys(engine, records);
+    transactions = new Transactions(engine, sessions, leaseKeys, drafts);
+    leaseSteps = new LeaseStepEntries(group, engine, leaseKeys, drafts);
     txnSteps = new TxnStepEntries(engine, sessions, transactions, records, drafts);
     longTxns =
         new LongTxnEntries(this, new LongTransaction.Target(group, engine, sessions, drafts));
@@ -103,6 +109,7 @@ public final class StateMachine implements EntryMachine {
   @Override
   public void loaded() {
     records.reload();
+    drafts.mayHaveProxies |= LeaseLink.seekProxy(engine, Long.MIN_VALUE, new ValueRef());
   }
 
   /** Attaches the MVCC keyspaces to this group. */
@@ -232,7 +239,8 @@ public final class StateMachine implements EntryMachine {
   private EntryHandler handlerOfCommand(CurrentEntry entry) {
     return switch (LogEntry.operation(entry.buffer, entry.payload())) {
       case ClientCommand.TXN -> transactions;
-      case ClientCommand.TXN_STEP -> txnSteps;
+      case ClientCommand.TXN_STEP ->
+          LeaseStep.isAt(entry.buffer, entry.payload()) ? leaseSteps : txnSteps;
       case ClientCommand.LONG_TXN -> longTxns;
       case ClientCommand.HISTORY_WRITE -> Objects.requireNonNull(history);
       default -> keys;
@@ -322,6 +330,9 @@ public final class StateMachine implements EntryMachine {
       return;
     }
     records.audit();
+    if (!isChanging()) {
+      LeaseLink.audit(engine);
+    }
     if (history != null) {
       boolean isIdle = current.stage() == Stage.NONE;
       Check.that(!isIdle || !history.revisions.isApplying(), "MVCC work ends with its entry");

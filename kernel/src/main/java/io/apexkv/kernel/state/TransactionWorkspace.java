@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 
@@ -16,7 +17,7 @@ public final class TransactionWorkspace {
   final MultiGet.Pool readAhead;
 
   /** For all short transactions. */
-  final Draft draft = new Draft();
+  final Draft draft = new Draft(new Clauses().allowLinks());
 
   /** The results of the last transaction of any group. They are sent before the next is applied. */
   ByteBuffer results = ByteBuffer.allocate(0);
@@ -28,6 +29,9 @@ public final class TransactionWorkspace {
 
   /** Set when any group gets one of its {@link TxnRecords}, so that an idle node scans none. */
   public boolean mayHaveTxnRecords;
+
+  /** Set when any group gets a proxy lease, so that a node without any polls none. */
+  public boolean mayHaveProxies;
 
   public TransactionWorkspace(Placement placement, Knobs knobs) {
     prefetcher = new TxnPrefetcher(placement, knobs);

@@ -55,22 +55,21 @@ final class Transactions implements EntryHandler {
   private long session;
   private long number;
 
-  Transactions(Engine engine, SessionTable sessions, TransactionWorkspace workspace) {
+  Transactions(
+      Engine engine, SessionTable sessions, LeaseKeys leaseKeys, TransactionWorkspace workspace) {
     this.engine = engine;
     this.sessions = sessions;
     this.workspace = workspace;
     draft = workspace.draft;
-    leaseKeys = new LeaseKeys(engine);
+    this.leaseKeys = leaseKeys;
     ahead = new Ahead(engine);
   }
 
   @Override
   public boolean prepare(CurrentEntry entry) {
-    if (counting != null && !entry.resume(counting)) {
+    if (!resumeCounting(entry)) {
       return false;
     }
-    int flags = EntryCodec.flags(entry.buffer, entry.offset);
-    draft.leases().prepare(flags, counting == null ? 0 : counting.keys());
     entry.ticket = prefetch(entry.index, entry.buffer, entry.payload(), entry.payloadBytes());
     if (entry.ticket != Engine.READY) {
       return false;
@@ -112,8 +111,18 @@ final class Transactions implements EntryHandler {
     rest = null;
   }
 
+  /** Prepares the draft's leases for an entry; false while {@link #counting} continues. */
+  boolean resumeCounting(CurrentEntry entry) {
+    if (counting != null && !entry.resume(counting)) {
+      return false;
+    }
+    int flags = EntryCodec.flags(entry.buffer, entry.offset);
+    draft.leases().prepare(flags, counting == null ? 0 : counting.keys());
+    return true;
+  }
+
   /** Whether the draft is void, because {@link #counting} has begun. */
-  private boolean beginsCounting() {
+  boolean beginsCounting() {
     DraftLeases leases = draft.leases();
     if (counting != null || leases.countedKeys() == 0) {
       return false;

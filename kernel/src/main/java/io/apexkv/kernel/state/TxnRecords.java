@@ -9,10 +9,12 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.WriteBackpressure;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.TxnDecision;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -27,6 +29,10 @@ import java.util.function.Consumer;
  *   receipt    RECEIPT_TAG u32 · slice u16 · coordinator u16 · RESULTS
  *   decision   see {@link TxnDecision}
  * </pre>
+ *
+ * <p>An intent that uses leases is <i>marked</i>: in the place of the first expiry, it has a sign
+ * bit and their {@linkplain KeySet#leaseBit bits}. A renewal may shorten a lease, so any later time
+ * may be that expiry.
  *
  * <p>A receipt overwrites its intent, because inserting a key costs much more.
  */
@@ -53,6 +59,12 @@ public final class TxnRecords {
     public final long coordinator;
     public final List<ByteBuffer> keys;
     private final long firstExpiryMillis;
+
+    /** The bits of its leases, if it is marked. */
+    private long leases;
+
+    /** If it is marked: the keys that it may write. */
+    private List<ByteBuffer> written = List.of();
 
     /** About how long this node has had it. Not replicated. */
     public long ageNanos;
@@ -91,9 +103,21 @@ public final class TxnRecords {
     return locks.size() > 0;
   }
 
-  /** The intent on any of these keys, or null. */
+  /**
+   * The intent on any of these keys, or on a key of a revoked lease; else null. A renewal passes an
+   * intent that only reads its key, or a blocked transaction would end the lease.
+   */
   public @Nullable Part intentOn(KeySet keys) {
-    return locks.ownerOf(keys);
+    Part owner = locks.ownerOf(keys);
+    if (owner != null && keys.onlyRenews() && owner.leases != 0) {
+      return owner.written.contains(keys.keys().getFirst()) ? owner : null;
+    }
+    for (int i = keys.revoked() == 0 ? -1 : parts.first();
+        owner == null && i >= 0;
+        i = parts.next(i)) {
+      owner = (parts.valueAt(i).leases & keys.revoked()) == 0 ? null : parts.valueAt(i);
+    }
+    return owner;
   }
 
   /** The lowest of these keys that has an intent, or null. */
@@ -219,13 +243,18 @@ public final class TxnRecords {
     if (kind == PART && value.getInt(0) != RECEIPT_TAG) {
       List<ByteBuffer> keys =
           KeySet.ofEntry(value, INTENT_HEAD_BYTES, value.capacity() - INTENT_HEAD_BYTES).keys();
+      long expiry = value.getLong(Long.BYTES);
       Part intent =
           new Part(
               id,
               TxnStep.slice(value, INTENT_HEAD_BYTES),
               TxnStep.coordinator(value, INTENT_HEAD_BYTES),
               keys,
-              value.getLong(Long.BYTES));
+              expiry < 0 ? value.getLong(0) : expiry);
+      if (expiry < 0) {
+        intent.leases = expiry & Long.MAX_VALUE;
+        intent.written = writtenKeys(value, keys);
+      }
       parts.put(id, intent);
       locks.lock(keys, intent);
     } else if (kind == PART) {
@@ -239,6 +268,18 @@ public final class TxnRecords {
       byCommand.put(decision.command().hash(), decision);
     }
     onRecord.run();
+  }
+
+  private static List<ByteBuffer> writtenKeys(ByteBuffer intent, List<ByteBuffer> keys) {
+    List<ByteBuffer> written = new ArrayList<>();
+    int at = INTENT_HEAD_BYTES + TxnStep.BODY;
+    for (ByteBuffer key : keys) {
+      if (Clauses.kindAt(intent, at).writes()) {
+        written.add(key);
+      }
+      at = Clauses.after(intent, at);
+    }
+    return written;
   }
 
   private void delete(int kind, long id) {

@@ -7,8 +7,11 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.WriteBackpressure;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ExpiryCondition;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.kernel.wire.TxnDecision;
 import io.apexkv.kernel.wire.TxnStep;
@@ -16,7 +19,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Applies the entries of two-phase commit ({@link TxnStep}). COMMIT evaluates its branch at the log
- * time of its PREPARE, on keys that have not changed since, so it does what the vote promised.
+ * time of its PREPARE, on keys that have not changed since, so it does what the vote promised. Only
+ * the end of a lease may have moved, so an intent keeps the outcome of each EXPIRE_IF.
  */
 final class TxnStepEntries implements EntryHandler {
 
@@ -33,6 +37,9 @@ final class TxnStepEntries implements EntryHandler {
 
   /** Whether the prepared entry is a FUSED step whose draft agrees with its decision. */
   private boolean commitsFused;
+
+  /** Whether the prepared entry may lock leased keys. Below level 5, it may not. */
+  private boolean allowsLeases;
 
   TxnStepEntries(
       Engine engine,
@@ -55,14 +62,12 @@ final class TxnStepEntries implements EntryHandler {
     WriteBackpressure snapshot = entry.snapshot;
     long id = TxnStep.id(payload, 0);
     int step = TxnStep.step(payload, 0);
-    entry.ticket =
-        TxnStep.hasClauses(payload, 0)
-            ? transactions.prefetch(entry.index, payload, 0, payload.capacity())
-            : Engine.READY;
+    allowsLeases = (EntryCodec.flags(entry.buffer, entry.offset) & EntryCodec.LEASES_ACROSS) != 0;
+    if (TxnStep.hasClauses(payload, 0) && !fetchKeys(entry, payload)) {
+      return false;
+    }
     commitsFused =
-        step == TxnStep.FUSED
-            && entry.ticket == Engine.READY
-            && draftProposal(version, entry.logTimeMillis(), proposalOf(payload));
+        step == TxnStep.FUSED && draftProposal(version, entry.logTimeMillis(), proposalOf(payload));
     if (commitsFused && !transactions.giveToSnapshot(snapshot)) {
       return false;
     }
@@ -74,6 +79,7 @@ final class TxnStepEntries implements EntryHandler {
       if (entry.ticket != Engine.READY) {
         return false;
       }
+      draft.leases().prepareCommit();
       evaluate(ResultCodes.branchOf(payload.get(TxnStep.BODY)), version, intent.getLong(0));
       if (!transactions.giveToSnapshot(snapshot)) {
         return false;
@@ -82,10 +88,31 @@ final class TxnStepEntries implements EntryHandler {
     return entry.ticket == Engine.READY && records.giveToSnapshot(id, snapshot);
   }
 
+  /** Makes a vote's keys resident, and counts the lease that they join; false if that waits. */
+  private boolean fetchKeys(CurrentEntry entry, ByteBuffer payload) {
+    if (!transactions.resumeCounting(entry)) {
+      return false;
+    }
+    entry.ticket = transactions.prefetch(entry.index, payload, 0, payload.capacity());
+    boolean isReady = entry.ticket == Engine.READY;
+    boolean joins = isReady && draft.clauses().indexOf(ClauseKind.PUT_LEASED) >= 0;
+    for (int section = Clauses.THEN; joins && isReady && section <= Clauses.ELSE; section++) {
+      evaluate(section, entry.version(), entry.logTimeMillis());
+      isReady = !transactions.beginsCounting();
+    }
+    return isReady;
+  }
+
+  @Override
+  public void abandon() {
+    transactions.abandon();
+  }
+
   @Override
   public Outcome apply(CurrentEntry entry) {
     Outcome outcome =
         applyStep(entry.version(), entry.buffer.slice(entry.payload(), entry.payloadBytes()));
+    abandon();
     if (outcome == Outcome.RESULTS) {
       entry.workBytes += Math.max(draft.workBytes(), workspace.results.position());
     }
@@ -94,7 +121,7 @@ final class TxnStepEntries implements EntryHandler {
         : outcome;
   }
 
-  /** REFUSED means that a PREPARE has met a leased key. */
+  /** REFUSED means that a PREPARE below level 5 has met a leased key. */
   private Outcome applyStep(long version, ByteBuffer payload) {
     long id = TxnStep.id(payload, 0);
     ByteBuffer body = payload.slice(TxnStep.BODY, payload.capacity() - TxnStep.BODY);
@@ -118,6 +145,10 @@ final class TxnStepEntries implements EntryHandler {
     long nowMillis = sessions.logTimeMillis();
     long expiryMillis = Items.NEVER;
     ByteBuffer vote = ByteBuffer.allocate(3 * TxnStep.VOTE_ROW_BYTES);
+    long leases = 0;
+    Clauses clauses = draft.clauses();
+    ByteBuffer intent =
+        TransactionEntry.withoutPadding(payload, clauses.count(), TxnRecords.INTENT_HEAD_BYTES);
     for (int section = Clauses.IF; section <= Clauses.ELSE; section++) {
       evaluate(section, version, nowMillis);
       if (draft.isOutgrown()) {
@@ -127,21 +158,50 @@ final class TxnStepEntries implements EntryHandler {
       vote.put(status).put(ResultCodes.isAbort(status) ? draft.results().get(1) : 0);
       vote.putInt(ResultCodes.isAbort(status) ? draft.failedClause() : draft.resultsLength());
       expiryMillis = Math.min(expiryMillis, firstDraftedExpiryMillis());
+      if (section == Clauses.IF) {
+        leases = usedLeases(nowMillis);
+      } else if (leases != 0) {
+        keepConditions(section, intent);
+      }
     }
-    Clauses clauses = draft.clauses();
+    if (leases != 0 && !allowsLeases) {
+      return Outcome.REFUSED;
+    }
     for (int i = 0; i < clauses.count(); i++) {
       if (findLive(i, nowMillis)) {
-        if (item.lease() != Items.NO_LEASE) {
-          return Outcome.REFUSED; // its lease could end without naming the key
-        }
         expiryMillis = Math.min(expiryMillis, item.expiresAtMillis());
       }
     }
-    ByteBuffer intent =
-        TransactionEntry.withoutPadding(payload, clauses.count(), TxnRecords.INTENT_HEAD_BYTES);
-    records.put(TxnRecords.PART, id, intent.putLong(nowMillis).putLong(expiryMillis), version);
+    intent.putLong(nowMillis).putLong(leases == 0 ? expiryMillis : Long.MIN_VALUE | leases);
+    records.put(TxnRecords.PART, id, intent, version);
     workspace.results = vote;
     return Outcome.RESULTS;
+  }
+
+  /** The bits of the leases that the drafted clauses' keys belong to or join. */
+  private long usedLeases(long nowMillis) {
+    Clauses clauses = draft.clauses();
+    long leases = 0;
+    for (int i = 0; i < clauses.count(); i++) {
+      if (findLive(i, nowMillis) && item.lease() != Items.NO_LEASE) {
+        leases |= KeySet.leaseBit(item.lease());
+      }
+      leases |= clauses.kind(i) == ClauseKind.PUT_LEASED ? KeySet.leaseBit(clauses.number(i)) : 0;
+    }
+    return leases;
+  }
+
+  /** Replaces the condition of each EXPIRE_IF of the drafted section by its outcome. */
+  private void keepConditions(int section, ByteBuffer intent) {
+    Clauses clauses = draft.clauses();
+    for (int i = 0; i < clauses.count(); i++) {
+      if (clauses.section(i) == section && clauses.kind(i) == ClauseKind.EXPIRE_IF) {
+        long millis = ExpiryCondition.timeToLiveMillis(clauses.number(i));
+        intent.putLong(
+            TxnRecords.INTENT_HEAD_BYTES + clauses.numberOffset(i),
+            ExpiryCondition.of(draft.hasWritten(i) ? ExpiryCondition.ALWAYS : 0, millis));
+      }
+    }
   }
 
   /** Points {@link #item} at the stored item of a drafted clause; false if it has none. */
@@ -172,10 +232,8 @@ final class TxnStepEntries implements EntryHandler {
         || (status == ResultCodes.THEN_RAN && own == ResultCodes.ELSE_RAN)) {
       return false;
     }
-    for (int i = 0; i < draft.clauses().count(); i++) {
-      if (findLive(i, nowMillis) && item.lease() != Items.NO_LEASE) {
-        return false;
-      }
+    if (!allowsLeases && usedLeases(nowMillis) != 0) {
+      return false;
     }
     evaluate(ResultCodes.branchOf(status), version, nowMillis);
     return !draft.isOutgrown()

@@ -25,7 +25,7 @@ public final class LeaseEnd {
   private static final int SPREAD_BITS = 25;
 
   /** The lowest expiry time of a proxy lease, in the year 2806. */
-  private static final long PROXY_MILLIS = 3L << (TIME_BITS - 2);
+  static final long PROXY_MILLIS = 3L << (TIME_BITS - 2);
 
   private LeaseEnd() {}
 

@@ -13,6 +13,7 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.state.TxnRecords;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.TxnDecision;
@@ -22,7 +23,8 @@ import java.util.List;
 
 /**
  * The cross-partition transactions that this node coordinates: their clients, timeouts and memory.
- * {@link QueuePhase}, {@link PreparePhase} and {@link CommitPhase} have the protocol.
+ * {@link LinkPhase}, {@link QueuePhase}, {@link PreparePhase} and {@link CommitPhase} have the
+ * protocol.
  */
 public final class TxnCoordinator {
 
@@ -115,7 +117,10 @@ public final class TxnCoordinator {
       return;
     }
     addWaiter(txn, request);
-    txn.phase = new QueuePhase(this, txn, plan);
+    txn.phase =
+        clauses.indexOf(ClauseKind.PUT_LEASED) < 0
+            ? new QueuePhase(this, txn, plan)
+            : new LinkPhase(this, txn, clauses, placement);
     txn.phase.tick();
   }
 

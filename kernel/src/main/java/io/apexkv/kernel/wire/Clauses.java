@@ -57,6 +57,7 @@ public final class Clauses {
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private int count;
   private int leaseGuard;
+  private boolean allowsLinks;
 
   /** Room for {@link #MOST} clauses, which grows to {@link #MOST_ACROSS}. */
   public Clauses() {
@@ -78,6 +79,30 @@ public final class Clauses {
   /** An instance with capacity for any clauses of this size, up to {@link LongTxn#MAX_CLAUSES}. */
   public static Clauses forBytes(int bytes) {
     return new Clauses(Math.min(bytes / FIXED_BYTES + 1, LongTxn.MAX_CLAUSES));
+  }
+
+  /**
+   * Lets this instance parse a part of a cross-partition transaction. There, a PUT_LEASED has the
+   * lease that it joins as its number, because the guard may be in another partition.
+   */
+  public Clauses allowLinks() {
+    allowsLinks = true;
+    return this;
+  }
+
+  /** Where a clause's number is in the buffer. */
+  public int numberOffset(int clause) {
+    return afterKey(clause) + NUMBER;
+  }
+
+  /** The first clause of a kind; -1 if there is none. */
+  public int indexOf(ClauseKind kind) {
+    for (int i = 0; i < count; i++) {
+      if (kinds[i] == kind) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   /** How many clauses it has room for. */
@@ -129,6 +154,11 @@ public final class Clauses {
         ClauseKind.of(source.get(clause + Integer.BYTES + source.getInt(clause) + KIND)));
   }
 
+  /** The number of the well-formed clause that begins at an offset. */
+  public static long numberAt(ByteBuffer source, int clause) {
+    return source.getLong(clause + Integer.BYTES + source.getInt(clause) + NUMBER);
+  }
+
   private boolean fits(int leftBytes) {
     int most = leftBytes - FIXED_BYTES;
     return most >= 0
@@ -148,7 +178,7 @@ public final class Clauses {
     if (RevisionKeys.isReserved(buffer, keyOffset(count), keyLength(count))) {
       return RevisionKeys.REFUSAL;
     }
-    if (HiddenKeys.isTxnRecord(buffer, keyOffset(count), keyLength(count))) {
+    if (HiddenKeys.isReserved(buffer, keyOffset(count), keyLength(count))) {
       return HiddenKeys.TXN_RECORD_REFUSAL;
     }
     return valueLength(count) <= maxValueBytes
@@ -175,6 +205,9 @@ public final class Clauses {
     }
     if (!kind.hasValue() && valueLength(count) > 0) {
       return malformed("has a value, but that of " + kind.name() + " is empty");
+    }
+    if (allowsLinks && kind == ClauseKind.PUT_LEASED && number(count) != 0) {
+      return null;
     }
     String problem = kind.numberProblem(number(count));
     return problem == null ? leaseProblem(kind) : malformed("is invalid; " + problem);
@@ -221,6 +254,11 @@ public final class Clauses {
   /** Whether it has a LEASE, on which its PUT_LEASEDs depend. */
   public boolean hasLeaseGuard() {
     return leaseGuard >= 0;
+  }
+
+  /** Whether its operation {@linkplain ClauseKind#standsAlone is on a whole lease}. */
+  public boolean standsAlone() {
+    return kinds[count - 1].standsAlone();
   }
 
   /** Whether any clause asks for a {@link ClauseKind#LENGTH}. */
@@ -333,6 +371,12 @@ public final class Clauses {
 
   private int afterKey(int clause) {
     return keyOffset(clause) + keyLength(clause);
+  }
+
+  /** Copies all clauses into a buffer that they fill. */
+  public ByteBuffer copy() {
+    int bytes = after(buffer, starts[count - 1]) - starts[0];
+    return ByteBuffer.allocate(bytes).put(0, buffer, starts[0], bytes);
   }
 
   /** Copies some clauses into a buffer that they fill. */

@@ -88,6 +88,9 @@ public final class EntryCodec {
   /** The same flag of a LONG_TXN: a value that clauses extend counts once toward its limit. */
   public static final int REUSES_ITEMS = SLICED;
 
+  /** A flag of a step of two-phase commit: it may use leases, and lock leased keys. */
+  public static final int LEASES_ACROSS = 64;
+
   /** All flags that level 4 has. */
   public static final int FLAGS_OF_LEVEL_4 = 31;
 
@@ -167,7 +170,7 @@ public final class EntryCodec {
 
   private static int allowedFlags(int kind) {
     return switch (kind) {
-      case COMMAND -> KEEPS_LEASE_TIME | NAMES_LEASES | SLICED | NEEDS_SYNC;
+      case COMMAND -> KEEPS_LEASE_TIME | NAMES_LEASES | SLICED | LEASES_ACROSS | NEEDS_SYNC;
       case JUMP -> ENDS_OUTAGE | DROPS_IMPORTS;
       case NOOP -> ENDS_OUTAGE;
       default -> 0;

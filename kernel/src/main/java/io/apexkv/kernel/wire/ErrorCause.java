@@ -47,7 +47,7 @@ public enum ErrorCause {
       "; see 'apex status'"),
   LEASE_ACROSS_PARTITIONS(
       "REFUSED: a cross-partition transaction cannot use leases or leased keys, or change locks",
-      "; give its keys the same hash tag"),
+      "; give its keys the same hash tag, or let the cluster rise to level 5"),
   BEYOND_SESSION_WINDOW("BUSY: the number is beyond the session's window"),
   SESSION_QUOTA(
       "BUSY: this caller has its share of the group's sessions",

@@ -6,6 +6,7 @@ package io.apexkv.kernel.wire;
  * came, because a rolling upgrade starts from the previous release.
  */
 public enum FeatureGate {
+  LEASES_ACROSS(ClusterLevel.FIVE, "a lease or lock in a cross-partition transaction"),
   ATOMIC_SCANS(ClusterLevel.FIVE, "an atomic scan"),
   SLICES(ClusterLevel.FIVE, "a write of over 64 clauses across partitions"),
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),

@@ -25,13 +25,16 @@ public final class HiddenKeys {
   /** Kind: the position at which a Redis SCAN resumes. */
   public static final int CURSOR = 3;
 
+  /** Kind: a {@link #link}. */
+  private static final int LINK = 4;
+
   /** Bytes that all hidden keys begin with. */
   public static final int PREFIX_BYTES = 12;
 
   /** Bytes of a hidden key. */
   public static final int BYTES = PREFIX_BYTES + 6 + 1 + Long.BYTES;
 
-  /** The error for a request that names a {@link #txnRecord}. */
+  /** The error for a request that names a key that {@link #isReserved}. */
   static final String TXN_RECORD_REFUSAL =
       "MALFORMED: this key is reserved for two-phase commit; choose another";
 
@@ -101,7 +104,20 @@ public final class HiddenKeys {
         .putLong(ID, id);
   }
 
+  /** The key that links a lease to other partitions, in a new buffer. No client may name it. */
+  public static ByteBuffer link(long lease) {
+    return txnRecord(LINK, lease);
+  }
+
+  public static boolean isLink(ByteBuffer buffer, int offset, int length) {
+    return isReserved(buffer, offset, length) && kind(buffer, offset) == LINK;
+  }
+
   public static boolean isTxnRecord(ByteBuffer buffer, int offset, int length) {
+    return isReserved(buffer, offset, length) && kind(buffer, offset) != LINK;
+  }
+
+  static boolean isReserved(ByteBuffer buffer, int offset, int length) {
     return length == BYTES
         && isHidden(buffer, offset, length)
         && buffer.getLong(offset + PREFIX_BYTES) >>> 16 == TXN_RECORD_TAG;

@@ -70,7 +70,7 @@ public final class Operation {
     if (RevisionKeys.isReserved(buffer, keyOffset, keyLength)) {
       return RevisionKeys.REFUSAL;
     }
-    if (HiddenKeys.isTxnRecord(buffer, keyOffset, keyLength)) {
+    if (HiddenKeys.isReserved(buffer, keyOffset, keyLength)) {
       return HiddenKeys.TXN_RECORD_REFUSAL;
     }
     if (code == ClientCommand.CAS) {

@@ -456,15 +456,6 @@ final class TwoPhaseCommitTest {
   }
 
   @Test
-  void refusesLeasesAndLockChanges() {
-    run("GRANT $2 x #9000");
-    assertEquals(ErrorCause.LEASE_ACROSS_PARTITIONS.message(), run("PUT $1 a; GET $2"));
-    assertEquals(ErrorCause.LEASE_ACROSS_PARTITIONS.message(), run("GET $2; PUT $1 a"));
-    assertEquals(ErrorCause.LEASE_ACROSS_PARTITIONS.message(), run("PUT $1 a; LOCK $3 #100"));
-    assertOnlyKeysAreLeft(1);
-  }
-
-  @Test
   void refusesWhatItsRecordsCannotHold() {
     String half = "x".repeat(cluster.server(1).config.limits().maxValueBytes() / 2);
     assertBegins("TOO_LARGE", run("PUT $1 a; PUT $2 " + half + half));

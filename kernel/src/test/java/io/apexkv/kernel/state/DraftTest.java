@@ -47,7 +47,11 @@ class DraftTest {
       new TransactionWorkspace(Placement.dealt(1), Knobs.DEFAULT);
   private final Draft used = workspace.draft;
   private final Transactions transactions =
-      new Transactions(engine, new SessionTable(slabs, (id, evicted) -> {}), workspace);
+      new Transactions(
+          engine,
+          new SessionTable(slabs, (id, evicted) -> {}),
+          new LeaseKeys(engine, new TxnRecords(engine, () -> {})),
+          workspace);
 
   @Test
   void aUsedDraftDoesWhatANewOneDoes() throws IllegalAccessException {
@@ -55,7 +59,7 @@ class DraftTest {
     for (long index = 1; index <= TRANSACTIONS; index++) {
       ByteBuffer entry = wellFormedEntry(index);
       long logTimeMillis = index;
-      Draft fresh = new Draft();
+      Draft fresh = new Draft(new Clauses());
       fresh.parse(entry, 0, entry.limit());
       fresh.make(engine, index, logTimeMillis, PendingTtlReset.NONE);
 

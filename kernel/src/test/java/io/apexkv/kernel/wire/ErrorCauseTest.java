@@ -69,7 +69,7 @@ class ErrorCauseTest {
                   + " 'apex status'";
           case LEASE_ACROSS_PARTITIONS ->
               "REFUSED: a cross-partition transaction cannot use leases or leased keys, or change"
-                  + " locks; give its keys the same hash tag";
+                  + " locks; give its keys the same hash tag, or let the cluster rise to level 5";
           case BEYOND_SESSION_WINDOW -> "BUSY: the number is beyond the session's window";
           case SESSION_QUOTA ->
               "BUSY: this caller has its share of the group's sessions, and they are in use; close"

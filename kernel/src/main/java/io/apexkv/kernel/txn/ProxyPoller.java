@@ -1,0 +1,115 @@
+package io.apexkv.kernel.txn;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.LeaseLink;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.LeaseStep;
+import io.apexkv.kernel.wire.Placement;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Ends the proxies of leases that have ended. It walks over the proxies of the partitions that this
+ * node leads, a page at a time, and asks their homes. It keeps nothing between two rounds, so the
+ * next round repeats whatever has failed.
+ */
+public final class ProxyPoller {
+
+  private record Proxy(long group, long id) {}
+
+  private static final long ROUND_PAUSE_NANOS = 250_000_000;
+  private static final long PAGE_PAUSE_NANOS = 5_000_000;
+
+  /** No page begins while so many ENDs are in flight. */
+  private static final int MAX_ENDS = 1024;
+
+  private final KernelClock clock;
+  private final Lifecycle life;
+  private final GroupServices groups;
+  private final StepCalls calls;
+  private final Placement placement;
+  private final ValueRef item = new ValueRef();
+
+  // Where the round continues. Group 0 means that none is in progress.
+  private long group;
+  private long nextProxy = Long.MIN_VALUE;
+
+  private long nextPageNanos = Long.MIN_VALUE;
+  private int ends;
+
+  public ProxyPoller(
+      Placement placement,
+      KernelClock clock,
+      Lifecycle life,
+      GroupServices groups,
+      StepCalls calls) {
+    this.placement = placement;
+    this.clock = clock;
+    this.life = life;
+    this.groups = groups;
+    this.calls = calls;
+  }
+
+  public void flush() {
+    if (clock.nowNanos() < nextDeadlineNanos()) {
+      return;
+    }
+    if (group == 0) {
+      group = 1;
+      groups.workspace().mayHaveProxies = false; // until this round meets one
+    }
+    TreeMap<Long, List<Proxy>> byHome = new TreeMap<>();
+    for (int left = ends < MAX_ENDS ? LeaseStep.MAX_POLLED : 0; left > 0 && group > 0; ) {
+      GroupService service = groups.get(group);
+      boolean isFound = LeaseLink.seekProxy(service.state().engine(), nextProxy, item);
+      groups.workspace().mayHaveProxies |= isFound;
+      if (isFound && service.raft().leadsUpToDate()) {
+        LeaseLink link = LeaseLink.of(item);
+        byHome
+            .computeIfAbsent(placement.groupOf(link.nameHash()), _ -> new ArrayList<>())
+            .add(new Proxy(group, link.proxy()));
+        nextProxy = link.proxy() + 1;
+        left--;
+      } else {
+        group = (group + 1) % (placement.partitions() + 1);
+        nextProxy = Long.MIN_VALUE;
+      }
+    }
+    byHome.forEach(this::poll);
+    nextPageNanos = clock.nowNanos() + (group == 0 ? ROUND_PAUSE_NANOS : PAGE_PAUSE_NANOS);
+  }
+
+  private void poll(long home, List<Proxy> proxies) {
+    ByteBuffer ids = ByteBuffer.allocate(Long.BYTES * proxies.size());
+    for (Proxy proxy : proxies) {
+      ids.putLong(proxy.id);
+    }
+    calls.send(
+        LeaseStep.frame(LeaseStep.POLL, home, 0, ids),
+        reply -> {
+          for (int i = 0; reply.code() == ClientAnswer.RESULTS && i < proxies.size(); i++) {
+            if (reply.payload().get(i) != 0) {
+              end(proxies.get(i));
+            }
+          }
+        });
+  }
+
+  private void end(Proxy proxy) {
+    ends++;
+    calls.send(LeaseStep.frame(LeaseStep.END, proxy.group, proxy.id, KeySpan.OPEN), _ -> ends--);
+  }
+
+  public long nextDeadlineNanos() {
+    return (group > 0 || groups.workspace().mayHaveProxies) && life.isServing()
+        ? Math.max(nextPageNanos, clock.nowNanos())
+        : Long.MAX_VALUE;
+  }
+}

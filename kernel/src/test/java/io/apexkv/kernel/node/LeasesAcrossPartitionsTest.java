@@ -1,0 +1,295 @@
+package io.apexkv.kernel.node;
+
+import static io.apexkv.kernel.node.MiniClient.assertBegins;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.ExpiryCondition;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.LeaseStep;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.ResultCodes;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** In the text of a transaction, $2a stands for the key a of group 2. */
+final class LeasesAcrossPartitionsTest {
+
+  private static final Pattern KEY = Pattern.compile("\\$(\\d)");
+
+  private MiniCluster cluster = new MiniCluster(3, 3);
+  private MiniOperator operator = new MiniOperator(cluster);
+
+  @BeforeEach
+  void enable() {
+    cluster.electAll();
+    assertTrue(run("LEASE $1l; PUT_LEASED $2a 1").contains("--cross-partition-transactions"));
+    assertEquals("OK", operator.ask(1, new MapChange.EnableCrossPartitionTransactions()));
+    cluster.run(100);
+  }
+
+  private String keys(String text) {
+    return KEY.matcher(text)
+        .replaceAll(found -> "{" + tagOf(Integer.parseInt(found.group(1))) + "}");
+  }
+
+  private String tagOf(int group) {
+    return cluster.keyOf(group, "k");
+  }
+
+  private String run(String text) {
+    return MiniTransaction.run(operator.client(1), keys(text));
+  }
+
+  private MiniClient send(int group, String text) {
+    MiniClient client = operator.client(cluster.leader(group).node);
+    MiniTransaction.send(client, keys(text));
+    return client;
+  }
+
+  /** Runs a transaction, and returns the version of its first result. */
+  private long version(String text) {
+    return send(1, text).frame().getLong(ClientFrame.HEADER_BYTES + 2);
+  }
+
+  private void cutOff(int group) {
+    cluster.fate = (_, _, frame) -> PeerFrame.group(frame, 0) == group ? 0 : 1;
+  }
+
+  /** Prepares a transaction outside group 1, which can't decide it. */
+  private MiniClient stall(String text) {
+    MiniClient client = send(1, text);
+    cutOff(1);
+    cluster.run(20);
+    return client;
+  }
+
+  private void assertOnlyKeysAreLeft(long keys) {
+    for (MiniServer server : cluster.servers) {
+      cluster.await(
+          () -> server.keys(1) + server.keys(2) + server.keys(3) == keys, "nothing else is left");
+    }
+    for (int group = 1; group <= 3; group++) {
+      cluster.assertEqualReplicas(group);
+    }
+  }
+
+  @Test
+  void aTransactionKeepsOrDetachesLeasedKeys() {
+    run("GRANT $2l x #9000");
+    run("LEASE $2l; PUT_LEASED $2a 1; PUT_LEASED $2b 1");
+    assertEquals("THEN #1 #2", run("PUT $1x 1; INCR $2a #1"));
+    assertEquals("THEN #1 #1", run("PUT $2b 2; PUT $1x 2"));
+    run("REVOKE $2l");
+    assertEquals("THEN absent 2", run("GET $2a; GET $2b"));
+    assertOnlyKeysAreLeft(2);
+  }
+
+  @Test
+  void aRevocationWaitsForAnIntentOnAnyKeyOfItsLease() {
+    long lease = version("GRANT $2l x #9000");
+    long other = version("GRANT $2m x #9000");
+    run("LEASE $2l; PUT_LEASED $2a 1");
+    MiniClient txn = stall("PUT $1x 1; INCR $2a #1");
+    MiniClient revoke = send(2, "LEASE $2l #" + lease + "; REVOKE $2l");
+    assertEquals(
+        "THEN done", MiniTransaction.answer(send(2, "LEASE $2m #" + other + "; REVOKE $2m")));
+    cluster.healAll();
+    assertEquals("THEN #1 #2", MiniTransaction.answer(txn));
+    assertEquals("THEN done", MiniTransaction.answer(revoke));
+    assertOnlyKeysAreLeft(1);
+  }
+
+  @Test
+  void aRenewalPassesAnIntentWithoutChangingItsOutcome() {
+    run("GRANT $2l x #9000");
+    run("LEASE $2l; PUT_LEASED $2a 1");
+    long ifSooner = ExpiryCondition.of(ExpiryCondition.SOONER, 5000);
+    MiniClient txn = stall("PUT $1x 1; GET $2l; EXPIRE_IF $2a #" + ifSooner + "; GET $2a");
+    assertEquals("THEN done", MiniTransaction.answer(send(2, "RENEW $2l #1")));
+    cluster.run(60);
+    cluster.healAll();
+    assertEquals("THEN #1 x absent 1", MiniTransaction.answer(txn));
+    assertOnlyKeysAreLeft(1);
+  }
+
+  @Test
+  void aRenewalWaitsForAnIntentThatWritesItsKey() {
+    run("GRANT $2l x #9000");
+    stall("PUT $1x 1; DEL $2l");
+    MiniClient renewal = send(2, "RENEW $2l #9000");
+    cluster.run(20);
+    cluster.healAll();
+    assertEquals("THEN absent", MiniTransaction.answer(renewal));
+  }
+
+  @Test
+  void aTransactionTakesRenewsAndReleasesALock() {
+    long token = version("LOCK $2lock #9000; PUT $1x 1");
+    assertEquals("THEN #1", run("FENCE $2lock #" + token + "; PUT $3y 1"));
+    assertBegins("THEN #1 #0", run("PUT $1x 2; RENEW_LOCK $2lock #" + token));
+    assertEquals("THEN #1 done", run("PUT $1x 3; UNLOCK $2lock #" + token));
+    assertOnlyKeysAreLeft(2);
+  }
+
+  @Test
+  void remoteKeysLiveAsLongAsTheirLease() {
+    run("GRANT $1l x #1000");
+    assertEquals(
+        "THEN #1 #1 #1", run("LEASE $1l; PUT_LEASED $1a 1; PUT_LEASED $2a 2; PUT_LEASED $3a 3"));
+    assertEquals("THEN #3", run("INCR $2a #1"));
+    for (int i = 0; i < 6; i++) {
+      cluster.run(500);
+      assertEquals("THEN done", run("RENEW $1l #1000"));
+    }
+    assertEquals("THEN 1 3 3 #1000", run("GET $1a; GET $2a; GET $3a; TTL $2a"));
+    cluster.run(1_300);
+    assertEquals("THEN absent absent absent", run("GET $1a; GET $2a; GET $3a"));
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void anEndedLeaseTakesNoKeys() {
+    long lease = version("GRANT $1l x #9000");
+    run("LEASE $1l; PUT_LEASED $2a 1; PUT_LEASED $2b 1");
+    assertEquals("THEN absent", run("REVOKE $2a"));
+    assertEquals("LEASE_ENDED 0", run("LEASE $2a; PUT_LEASED $2c 1"));
+    run("PUT $2b 2");
+    run("REVOKE $1l");
+    assertEquals("LEASE_ENDED 1", run("ABSENT $3x; LEASE $1l #" + lease + "; PUT_LEASED $2c 1"));
+    cluster.run(300);
+    assertEquals("THEN absent 2", run("GET $2a; GET $2b"));
+    assertOnlyKeysAreLeft(1);
+  }
+
+  @Test
+  void aLeaseThatTakesOverANameNeitherAdoptsNorEndsKeys() {
+    run("GRANT $1l x #2000");
+    run("LEASE $1l; PUT_LEASED $2old 1");
+    run("GRANT $1l x #60000");
+    run("LEASE $1l; PUT_LEASED $2new 1");
+    cluster.run(1_000);
+    assertEquals("THEN 1 1", run("GET $2old; GET $2new"));
+    cluster.run(1_500);
+    assertEquals("THEN absent 1", run("GET $2old; GET $2new"));
+  }
+
+  @Test
+  void leasesWithEqualIdsInTwoHomesStayApart() {
+    long first = version("GRANT $1l x #60000");
+    long second = version("GRANT $2l x #60000");
+    while (first != second) {
+      first = first < second ? version("GRANT $1l x #60000") : first;
+      second = second < first ? version("GRANT $2l x #60000") : second;
+    }
+    run("LEASE $1l; PUT_LEASED $3a 1");
+    run("LEASE $2l; PUT_LEASED $3b 1");
+    run("REVOKE $1l");
+    cluster.run(300);
+    assertEquals("THEN absent 1", run("GET $3a; GET $3b"));
+  }
+
+  @Test
+  void remoteKeysOutlastAnOutageOfTheirHomeAndEndAfterARestart() {
+    run("GRANT $1l x #1000");
+    run("LEASE $1l; PUT_LEASED $2a 1");
+    cutOff(1);
+    cluster.run(4_000);
+    assertEquals("THEN 1", run("GET $2a"));
+    cluster.healAll();
+    cluster.restartAll();
+    cluster.electAll();
+    assertEquals("THEN 1 x", run("GET $2a; GET $1l"));
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void aProxyEndsOnlyAfterTheIntentsOnItsKeys() {
+    run("GRANT $3l x #9000");
+    run("LEASE $3l; PUT_LEASED $2a 1");
+    MiniClient txn = stall("PUT $1x 1; INCR $2a #1");
+    assertEquals("THEN done", MiniTransaction.answer(send(3, "REVOKE $3l")));
+    cluster.run(280);
+    cluster.healAll();
+    assertEquals("THEN #1 #2", MiniTransaction.answer(txn));
+    assertOnlyKeysAreLeft(1);
+  }
+
+  @Test
+  void noProxyEndsWhileABackupPausesWrites() {
+    run("GRANT $1l x #9000");
+    run("LEASE $1l; PUT_LEASED $2a 1");
+    run("REVOKE $1l");
+    MiniClient backup = operator.client(cluster.leader(2).node);
+    backup.send(ClientCommand.PAUSE_WRITES, new Payload().u64(500));
+    cluster.run(400);
+    assertEquals("THEN 1", run("GET $2a"));
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void aRoundReachesTheProxiesOfAllPages() {
+    int leases = LeaseStep.MAX_POLLED + 20;
+    for (int i = 0; i < leases; i++) {
+      run("GRANT $1l" + i + " x #600000");
+      run("LEASE $1l" + i + "; PUT_LEASED $2a" + i + " 1");
+    }
+    run("REVOKE $1l" + (leases - 1));
+    cluster.run(300);
+    assertEquals("THEN 1 absent", run("GET $2a0; GET $2a" + (leases - 1)));
+  }
+
+  @Test
+  void aProxyWhoseKeysAreOnDiskIsCountedAndEndedAsOne() {
+    cluster.server(1).config =
+        cluster
+            .server(1)
+            .config
+            .with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, 4 << 10));
+    cluster.restartEach();
+    cluster.electAll();
+    run("GRANT $1l x #600000");
+    for (int i = 0; i < ResultCodes.LEASE_KEYS - 1; ) {
+      StringJoiner puts = new StringJoiner("; ").add("LEASE $1l");
+      for (int end = i + 33; i < end; i++) {
+        puts.add("PUT_LEASED $2a" + i + " 1");
+      }
+      assertBegins("THEN", run(puts.toString()));
+    }
+    assertTrue(cluster.server(1).traced("SPILLED") > 3);
+    assertEquals("LEASE_FULL 1", run("LEASE $1l; PUT_LEASED $2more 1"));
+    run("REVOKE $1l");
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void clientsReachNoLink() {
+    run("GRANT $1l x #9000");
+    assertBegins("MALFORMED", run("LEASE $1l; PUT_LEASED $1a 1 #7"));
+    assertBegins("REFUSED: GRANT, RENEW and REVOKE", run("ABSENT $2a; REVOKE $1l"));
+    Payload link = new Payload().u32(HiddenKeys.BYTES).raw(HiddenKeys.link(7));
+    assertBegins("MALFORMED", operator.client(1).ask(ClientCommand.DEL, link));
+  }
+
+  @Test
+  void level4RefusesLeasesAndLockChanges() {
+    cluster = RollingUpgradeTest.released(3, 3);
+    operator = new MiniOperator(cluster);
+    enable();
+    run("GRANT $2l x #9000");
+    String refusal = ErrorCause.LEASE_ACROSS_PARTITIONS.message();
+    assertEquals(refusal, run("PUT $1a 1; GET $2l"));
+    assertEquals(refusal, run("GET $2l; PUT $1a 1"));
+    assertEquals(refusal, run("PUT $1a 1; LOCK $3lock #100"));
+    assertEquals(refusal, run("LEASE $2l; PUT_LEASED $1a 1"));
+    assertOnlyKeysAreLeft(1);
+  }
+}
