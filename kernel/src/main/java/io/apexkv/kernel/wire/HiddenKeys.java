@@ -25,9 +25,6 @@ public final class HiddenKeys {
   /** Kind: the position at which a Redis SCAN resumes. */
   public static final int CURSOR = 3;
 
-  /** Kind: a {@link #link}. */
-  private static final int LINK = 4;
-
   /** Bytes that all hidden keys begin with. */
   public static final int PREFIX_BYTES = 12;
 
@@ -40,6 +37,9 @@ public final class HiddenKeys {
 
   /** "-2pc-\\0", in the place of the hash tag. */
   private static final long TXN_RECORD_TAG = 0x2D32_7063_2D00L;
+
+  /** "-lnk-\\0", likewise. */
+  private static final long LINK_TAG = 0x2D6C_6E6B_2D00L;
 
   private static final long PREFIX_HEAD = 0xFFFF_6170_6578_6B76L;
   private static final int PREFIX_TAIL = 0xFF00_FF00;
@@ -106,21 +106,25 @@ public final class HiddenKeys {
 
   /** The key that links a lease to other partitions, in a new buffer. No client may name it. */
   public static ByteBuffer link(long lease) {
-    return txnRecord(LINK, lease);
-  }
-
-  public static boolean isLink(ByteBuffer buffer, int offset, int length) {
-    return isReserved(buffer, offset, length) && kind(buffer, offset) == LINK;
+    return txnRecord(0, 0).putLong(PREFIX_BYTES, LINK_TAG << 16).putLong(ID, lease);
   }
 
   public static boolean isTxnRecord(ByteBuffer buffer, int offset, int length) {
-    return isReserved(buffer, offset, length) && kind(buffer, offset) != LINK;
+    return hasTag(buffer, offset, length, TXN_RECORD_TAG);
+  }
+
+  public static boolean isLink(ByteBuffer buffer, int offset, int length) {
+    return hasTag(buffer, offset, length, LINK_TAG);
   }
 
   static boolean isReserved(ByteBuffer buffer, int offset, int length) {
+    return isTxnRecord(buffer, offset, length) || isLink(buffer, offset, length);
+  }
+
+  private static boolean hasTag(ByteBuffer buffer, int offset, int length, long tag) {
     return length == BYTES
         && isHidden(buffer, offset, length)
-        && buffer.getLong(offset + PREFIX_BYTES) >>> 16 == TXN_RECORD_TAG;
+        && buffer.getLong(offset + PREFIX_BYTES) >>> 16 == tag;
   }
 
   /** The kind of the hidden key that begins at an offset. */

@@ -71,7 +71,7 @@ class ApexNodeTest {
       writer.commit();
     }
     try (BackupFile backup = BackupFile.open(file)) {
-      PartitionSplit split = PartitionSplit.plan(backup, 4, _ -> "", _ -> {});
+      PartitionSplit split = PartitionSplit.plan(backup, 4, _ -> {});
       new Restore(backup, List.of(), split, _ -> {}).into(data, new ClusterId(0, 2), 1);
     }
     try (ApexNode node = ApexNode.start(data)) {

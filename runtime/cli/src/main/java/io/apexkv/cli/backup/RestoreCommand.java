@@ -16,7 +16,6 @@ import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
-import io.apexkv.console.text.ValueText;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Principal;
@@ -246,7 +245,7 @@ public final class RestoreCommand extends ApexCommand {
               doneBytes, allBytes, Amounts.bytes(doneBytes) + " of " + Amounts.bytes(allBytes));
         };
     if (isSplit(backup)) {
-      split = PartitionSplit.plan(backup, groups(backup), ValueText::excerpt, onRead);
+      split = PartitionSplit.plan(backup, groups(backup), onRead);
     }
     return new Restore(
         backup, keyspaces(backup).stream().map(SavedKeyspace::settings).toList(), split, onRead);

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -21,8 +20,9 @@ import java.util.stream.Stream;
  *
  * <p>The new count is a multiple of the old one, so each new group (a <i>child</i>) gets all its
  * keys from one old group (its <i>parent</i>). A child inherits the parent's version, term and log
- * time, so items are copied unchanged. Sessions and hidden keys are dropped, because they belong to
- * a group and not to a key. So is a pending TTL reset: the first leader resets all TTLs anyway.
+ * time, so items are copied unchanged, except in {@link DividedLeases}. Sessions and other hidden
+ * keys are dropped, because they belong to a group and not to a key. So is a pending TTL reset: the
+ * first leader resets all TTLs anyway.
  */
 public final class PartitionSplit {
 
@@ -38,45 +38,44 @@ public final class PartitionSplit {
   /** The new snapshots of each parent, in the parents' order. */
   private final List<List<SnapshotHeader>> children = new ArrayList<>();
 
-  private PartitionSplit(BackupFile backup, int groups) {
+  /** By parent: its items in live leases. */
+  private final long[] leasedItems;
+
+  private final int maxLeasedKeysInMemory;
+  private long links;
+
+  private PartitionSplit(BackupFile backup, int groups, int maxLeasedKeysInMemory) {
     this.backup = backup;
+    this.maxLeasedKeysInMemory = maxLeasedKeysInMemory;
     oldGroups = backup.header().groups();
     placement = Placement.dealt(groups);
+    leasedItems = new long[oldGroups + 1];
   }
 
   /**
    * Reads and verifies the whole backup, and writes nothing.
    *
    * @param groups 1 to {@link Config#MAX_GROUPS}
-   * @param quote formats a key for an error message
    * @param progress receives the size of each piece of the first pass over the file
-   * @throws StartRefused if the count is no multiple of the old one, the backup is corrupt, or a
-   *     lease would be divided
+   * @throws StartRefused if the count is no multiple of the old one, or the backup is corrupt
    */
-  public static PartitionSplit plan(
-      BackupFile backup, int groups, Function<byte[], String> quote, LongConsumer progress)
+  public static PartitionSplit plan(BackupFile backup, int groups, LongConsumer progress)
       throws IOException, StartRefused {
-    return plan(backup, groups, quote, progress, DividedLeaseCheck.MAX_KEYS_IN_MEMORY);
+    return plan(backup, groups, progress, DividedLeases.MAX_KEYS_IN_MEMORY);
   }
 
   static PartitionSplit plan(
-      BackupFile backup,
-      int groups,
-      Function<byte[], String> quote,
-      LongConsumer progress,
-      int maxLeasedKeysInMemory)
+      BackupFile backup, int groups, LongConsumer progress, int maxLeasedKeysInMemory)
       throws IOException, StartRefused {
     requireMultiple(backup.header().groups(), groups);
-    PartitionSplit split = new PartitionSplit(backup, groups);
-    DividedLeaseCheck leases = new DividedLeaseCheck(split, maxLeasedKeysInMemory);
+    PartitionSplit split = new PartitionSplit(backup, groups, maxLeasedKeysInMemory);
     for (SnapshotHeader saved : backup.allSnapshots()) {
       if (Config.isPartition(saved.group())) {
-        leases.check(saved, split.planChildren(saved, progress));
+        split.planChildren(saved, progress);
       } else {
         backup.readPayload(saved, piece -> progress.accept(piece.limit()));
       }
     }
-    leases.requireNone(quote);
     return split;
   }
 
@@ -93,18 +92,23 @@ public final class PartitionSplit {
     }
   }
 
-  /** Computes the children's headers, and returns the number of keys in live leases. */
-  private long planChildren(SnapshotHeader parent, LongConsumer progress)
+  /** Computes the children's headers. */
+  private void planChildren(SnapshotHeader parent, LongConsumer progress)
       throws IOException, StartRefused {
-    List<SnapshotHeaderBuilder> builders =
-        Stream.generate(SnapshotHeaderBuilder::new).limit(groups() / oldGroups).toList();
-    long[] leasedKeys = {0};
-    route(
+    BackupItemReader.read(
+        backup,
         parent,
         progress,
+        item ->
+            leasedItems[(int) parent.group()] += DividedLeases.isInLiveLease(parent, item) ? 1 : 0);
+    List<SnapshotHeaderBuilder> builders =
+        Stream.generate(SnapshotHeaderBuilder::new).limit(groups() / oldGroups).toList();
+    route(
+        parent,
+        _ -> {},
         (child, item) -> {
           builders.get(child).add(item);
-          leasedKeys[0] += DividedLeaseCheck.isInLiveLease(parent, item) ? 1 : 0;
+          links += isLink(item) ? 1 : 0;
         });
     List<SnapshotHeader> headers = new ArrayList<>();
     for (SnapshotHeaderBuilder builder : builders) {
@@ -112,7 +116,6 @@ public final class PartitionSplit {
       headers.add(builder.header(group, parent.version(), parent.term(), parent.logTimeMillis()));
     }
     children.add(List.copyOf(headers));
-    return leasedKeys[0];
   }
 
   /** The number of groups of the new cluster. */
@@ -120,9 +123,9 @@ public final class PartitionSplit {
     return placement.partitions();
   }
 
-  /** The number of items in all new groups, including those of history keyspaces. */
+  /** The number of items in all new groups, with those of history keyspaces, and without links. */
   public long items() {
-    return children.stream().flatMap(List::stream).mapToLong(SnapshotHeader::items).sum();
+    return children.stream().flatMap(List::stream).mapToLong(SnapshotHeader::items).sum() - links;
   }
 
   /** The snapshots that replace a partition of the backup, ascending by group. */
@@ -134,27 +137,55 @@ public final class PartitionSplit {
   void route(SnapshotHeader parent, LongConsumer progress, Router router)
       throws IOException, StartRefused {
     long[] misplaced = {0};
-    BackupItemReader.read(
-        backup,
-        parent,
-        progress,
-        item -> {
-          if (HiddenKeys.isHidden(item, Items.HEADER_BYTES, Items.keyLength(item, 0))) {
-            return;
-          }
-          long distance = groupOf(item) - parent.group();
-          if (distance % oldGroups == 0) {
-            router.route((int) (distance / oldGroups), item);
-          } else {
-            misplaced[0]++;
-          }
-        });
+    long leased = leasedItems[(int) parent.group()];
+    try (DividedLeases leases =
+        new DividedLeases(
+            parent, hash -> childOf(placement.groupOf(hash)), leased, maxLeasedKeysInMemory)) {
+      if (leased > 0) {
+        BackupItemReader.read(
+            backup,
+            parent,
+            _ -> {},
+            item -> {
+              if (DividedLeases.isInLiveLease(parent, item)) {
+                leases.index(item);
+              }
+            });
+      }
+      BackupItemReader.read(
+          backup,
+          parent,
+          progress,
+          item -> {
+            boolean isLeased = DividedLeases.isInLiveLease(parent, item);
+            long group = groupOf(item);
+            if (HiddenKeys.isHidden(item, Items.HEADER_BYTES, Items.keyLength(item, 0))) {
+              if (isLeased && isLink(item)) {
+                leases.routeLink(item, router);
+              }
+            } else if ((group - parent.group()) % oldGroups != 0) {
+              misplaced[0]++;
+            } else if (isLeased) {
+              leases.route(childOf(group), item, router);
+            } else {
+              router.route(childOf(group), item);
+            }
+          });
+    }
     if (misplaced[0] > 0) {
       throw new StartRefused(
           "group %d of the backup has keys that belong to another group (%d in all)."
               .formatted(parent.group(), misplaced[0]),
           "Restore it without --groups, and move the keys with 'apex export' and 'apex import'.");
     }
+  }
+
+  private int childOf(long group) {
+    return (int) ((group - 1) / oldGroups);
+  }
+
+  private static boolean isLink(ByteBuffer item) {
+    return HiddenKeys.isLink(item, Items.HEADER_BYTES, Items.keyLength(item, 0));
   }
 
   private long groupOf(ByteBuffer item) {

@@ -11,6 +11,8 @@ import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.LeaseEnd;
+import io.apexkv.kernel.store.LeaseLink;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.superblock.Superblock;
@@ -37,6 +39,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup of two groups is restored into six. */
 class PartitionSplitTest {
@@ -109,19 +113,79 @@ class PartitionSplitTest {
     }
   }
 
-  @Test
-  void aDividedLeaseIsRefusedWithItsName() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void aDividedLeaseGetsProxies(int maxKeysInMemory) throws Exception {
     long lease = (1L << 53) - 9;
-    second.add(leased(keyIn(2, "member"), lease, 2 * LOG_MILLIS + 1));
-    second.add(leased(keyIn(6, "other"), lease, 2 * LOG_MILLIS + 1));
-    second.add(leased(keyIn(6, "name"), lease, 2 * LOG_MILLIS + 1));
+    second.add(leased(keyIn(2, "a"), lease, 50_000));
+    second.add(leased(keyIn(2, "b"), lease, 50_000));
+    second.add(leased(keyIn(6, "c"), lease, 50_000));
+    second.add(leased(keyIn(6, "name"), lease, 50_000));
     Items.setHistory(second.getLast(), 0, lease, lease);
-    try (BackupFile backup = save()) {
-      refused(
-          "%s and %s share a lease, and would be in groups 6 and 2"
-              .formatted(keyIn(6, "name"), keyIn(2, "member")),
-          () -> plan(backup, GROUPS));
+    assertEquals(
+        List.of(
+            "6 link, lease",
+            "2 link to 6, proxy of 2",
+            "2 a, proxy of 2",
+            "2 b, proxy of 2",
+            "6 c, lease",
+            "6 n, lease"),
+        routeSecond(lease, maxKeysInMemory));
+  }
+
+  @Test
+  void linksFollowTheirNamesAndKeys() throws Exception {
+    LeaseLink own = new LeaseLink(LeaseLink.proxyOf(1, 7), hash(keyIn(4, "name")), 60_000);
+    second.add(leased(keyIn(6, "a"), 7, 50_000));
+    second.add(own.item(7, LeaseEnd.of(50_000, 60_000), 9));
+    LeaseLink remote = new LeaseLink(LeaseLink.proxyOf(5, 7), hash(keyIn(3, "name")), 60_000);
+    second.add(remote.item(remote.proxy(), remote.proxyEnd(), 9));
+    for (long group : new long[] {2, 6}) {
+      second.add(leased(keyIn(group, "b"), 7, 50_000));
+      remote.adopt(second.getLast());
     }
+    assertEquals(
+        List.of(
+            "4 link, lease",
+            "6 link to 4, proxy of 1",
+            "6 a, proxy of 1",
+            "2 link to 3, proxy of 5",
+            "2 b, proxy of 5",
+            "6 link to 3, proxy of 5",
+            "6 b, proxy of 5"),
+        routeSecond(7, 100));
+  }
+
+  /** Describes the items that the children of group 2 get, which all belong to one lease id. */
+  private List<String> routeSecond(long lease, int maxKeysInMemory) throws Exception {
+    List<String> routed = new ArrayList<>();
+    ValueRef item = new ValueRef();
+    try (BackupFile backup = save()) {
+      PartitionSplit split = PartitionSplit.plan(backup, GROUPS, _ -> {}, maxKeysInMemory);
+      split.route(
+          backup.snapshots().getLast(),
+          _ -> {},
+          (child, bytes) -> {
+            item.set(bytes, 0);
+            assertEquals(lease, LeaseLink.leaseOf(item.lease()));
+            boolean isProxy = LeaseLink.isProxy(item.lease());
+            assertEquals(
+                isProxy ? 60_000 : 50_000, LeaseEnd.reportedMillis(item.expiresAtMillis(), 0));
+            String key = Character.toString(bytes.get(item.keyOffset()) & 0xFF);
+            if (LeaseLink.isLink(item)) {
+              long home = Placement.dealt(GROUPS).groupOf(LeaseLink.of(item).nameHash());
+              key = isProxy ? "link to " + home : "link";
+            }
+            String of = isProxy ? "proxy of " + ((item.lease() << 1 >>> 54) + 1) : "lease";
+            routed.add((2 + 2 * child) + " " + key + ", " + of);
+          });
+      assertEquals(routed.stream().filter(each -> !each.contains("link")).count(), split.items());
+    }
+    return routed;
+  }
+
+  private static long hash(String key) {
+    return Placement.hash(bytes(key), 0, key.length());
   }
 
   @Test
@@ -132,22 +196,6 @@ class PartitionSplitTest {
     second.add(leased(keyIn(4, "live"), 8, 50_000));
     try (BackupFile backup = save()) {
       assertEquals(4, plan(backup, GROUPS).items());
-    }
-  }
-
-  @Test
-  void eachDividedLeaseCountsOnceInMemoryAndInATemporaryFile() throws Exception {
-    for (int group = 1; group <= GROUPS; group += 2) {
-      for (int lease = 1; lease <= 40; lease++) {
-        String key = keyIn(lease % 2 == 0 ? group : 3, lease + ":" + group + ":");
-        first.add(leased(key, lease, 50_000));
-      }
-    }
-    try (BackupFile backup = save()) {
-      refused("divide 20 leases", () -> plan(backup, GROUPS));
-      refused(
-          "divide 20 leases",
-          () -> PartitionSplit.plan(backup, GROUPS, PartitionSplitTest::text, _ -> {}, 16));
     }
   }
 
@@ -195,7 +243,7 @@ class PartitionSplitTest {
   }
 
   private static PartitionSplit plan(BackupFile backup, int groups) throws Exception {
-    return PartitionSplit.plan(backup, groups, PartitionSplitTest::text, _ -> {});
+    return PartitionSplit.plan(backup, groups, _ -> {});
   }
 
   private Path file() {

@@ -32,6 +32,8 @@ public enum Checker {
   SERIALIZABLE("serializable", true, Set.of(), Set.of()),
   BANK_TOTAL("bank-total", true, Set.of(), Set.of()),
   NOTHING_LEFT("nothing-left", true, Set.of(), Set.of()),
+  NEVER_EARLY("never-early", true, Set.of(), Set.of()),
+  NO_ORPHANS("no-orphans", true, Set.of(), Set.of()),
   HOT_KEYS("hot-keys", true, Set.of(), Set.of()),
   TIME_TO_LIVE("time-to-live", true, Set.of(), Set.of()),
   SCAN_PAGES("scan-pages", true, Set.of(), Set.of()),

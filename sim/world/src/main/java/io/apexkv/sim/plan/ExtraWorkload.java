@@ -41,7 +41,9 @@ public enum ExtraWorkload {
    * The other workloads also send their uncommon requests. Every seed has this. A scenario without
    * it keeps the requests with which it was found.
    */
-  UNCOMMON_REQUESTS;
+  UNCOMMON_REQUESTS,
+  /** Leases have keys in several partitions. It comes with {@link #CROSS_PARTITION}. */
+  LEASES_ACROSS;
 
   /** The default for a scenario that names no workloads. */
   public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);

@@ -16,6 +16,7 @@ import io.apexkv.kernel.store.DigestingEngines;
 import io.apexkv.kernel.store.DigestingEngines.SnapshotHashes;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LeaseLink;
 import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.GroupRepair;
@@ -223,6 +224,12 @@ public final class KernelSubject implements Subject {
       ResidentKeys.forEachTxnRecord(engines.engine(group), _ -> count[0]++);
     }
     return count[0];
+  }
+
+  @Override
+  public boolean hasProxy(int group) {
+    return !kernel.view(group).isLoading()
+        && LeaseLink.seekProxy(engines.engine(group), Long.MIN_VALUE, new ValueRef());
   }
 
   private static long hash(ValueRef item) {

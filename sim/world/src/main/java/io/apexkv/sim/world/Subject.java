@@ -100,6 +100,11 @@ public interface Subject {
     return 0;
   }
 
+  /** Whether a partition's engine has a proxy lease. */
+  default boolean hasProxy(int group) {
+    return false;
+  }
+
   /** The damage that it has found and not repaired. */
   default List<RepairTracker.Open> openDamage() {
     return List.of();

@@ -19,6 +19,7 @@ import io.apexkv.sim.feature.transactions.JournalingClient;
 import io.apexkv.sim.feature.transactions.TransactionGenerator;
 import io.apexkv.sim.feature.transactions.TransactionGenerator.Drawn;
 import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.ExtraWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,8 +135,9 @@ final class CrossPartitionClient extends JournalingClient {
 
   private void useLock() {
     if (token == 0) {
+      Transaction take = new Transaction().takeTicket(lock, millisBelow(600));
       invoke(
-          Drawn.of(new Transaction().takeTicket(lock, millisBelow(600))),
+          Drawn.of(usesLeases() ? take.get(families.getFirst().getFirst()) : take),
           outcome -> {
             token = outcome instanceof TransactionResult result ? result.get(0).version() : 0;
             think();
@@ -149,13 +151,49 @@ final class CrossPartitionClient extends JournalingClient {
     invoke(Drawn.of(fenced), _ -> think());
   }
 
-  /** Two-phase commit is refused while one of its keys has a lease. */
   private void useLease() {
+    if (usesLeases()) {
+      raceRevocation();
+      return;
+    }
     Transaction next =
         prng.chance(1, 2)
             ? new Transaction().grant(lease, millisBelow(300))
             : new Transaction().get(families.getFirst().getFirst()).get(lease);
     invoke(Drawn.of(next), _ -> think());
+  }
+
+  /**
+   * Revokes a lease while a transaction uses one of its keys. The lease is long, because a
+   * transaction sees it as of its PREPARE, and its other keys would expire earlier.
+   */
+  private void raceRevocation() {
+    List<String> keys =
+        SpreadKeys.of(context.plan().cluster(), number, List.of(number + "owner", number + "next"));
+    String name = keys.getFirst();
+    String member = "{" + name + "}member";
+    invoke(
+        Drawn.of(new Transaction().grant(name, Duration.ofMinutes(10))),
+        outcome -> {
+          if (!(outcome instanceof TransactionResult granted)) {
+            think();
+            return;
+          }
+          long id = granted.get(0).version();
+          Transaction join = new Transaction().inLease(name, id).putLeased(member, "1");
+          Transaction use = new Transaction().ifPresent(member).increment(keys.getLast(), 1);
+          invoke(
+              Drawn.of(join.get(keys.getLast())),
+              _ -> {
+                invoke(Drawn.of(use.increment(member, 1)), _ -> {});
+                later(
+                    1 + prng.below(MEAN_THINK_NANOS / 8),
+                    () ->
+                        invoke(
+                            Drawn.of(new Transaction().inLease(name, id).revoke(name)),
+                            _ -> think()));
+              });
+        });
   }
 
   /** Reads across partitions while the keys change in turn. */
@@ -264,6 +302,10 @@ final class CrossPartitionClient extends JournalingClient {
         new Transaction().put(key.getBytes(UTF_8), generator.newValue(), millisBelow(20));
     Transaction bite = new Transaction().ifPresent(key).get(key).delete(keys.get(1));
     invoke(Drawn.of(bait), _ -> later(1, () -> invoke(Drawn.of(bite), _ -> think())));
+  }
+
+  private boolean usesLeases() {
+    return context.plan().workload().has(ExtraWorkload.LEASES_ACROSS);
   }
 
   private Duration millisBelow(int bound) {

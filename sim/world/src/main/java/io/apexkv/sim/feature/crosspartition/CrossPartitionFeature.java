@@ -36,6 +36,8 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   static final long STEP_NANOS = 20_000_000;
 
   private static final String NAME = "nothing-left";
+  private static final String NEVER_EARLY = "never-early";
+  private static final String NO_ORPHANS = "no-orphans";
   private static final int CLIENTS = 3;
 
   public static final FeatureKind KIND =
@@ -45,6 +47,8 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
               "serializable",
               Bank.NAME,
               NAME,
+              NEVER_EARLY,
+              NO_ORPHANS,
               HotKeys.NAME)
           .drawing(SwarmOption.CROSS_PARTITION, CrossPartitionFeature::addTo);
 
@@ -66,6 +70,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   private final World world;
   private final TransactionJournal journal;
   private final Bank bank;
+  private final @Nullable ProxyLeaseClient proxies;
   private boolean isResting;
 
   private CrossPartitionFeature(RunContext context) {
@@ -77,6 +82,8 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
       context.add(new CrossPartitionClient(context, journal, i));
     }
     context.add(new BankClient(context, bank));
+    boolean hasLeases = context.plan().workload().has(ExtraWorkload.LEASES_ACROSS);
+    proxies = hasLeases ? context.add(new ProxyLeaseClient(context)) : null;
     context.onRestore(restored -> bank.checkAtRest("after a restore", restored));
     world.observe(this);
   }
@@ -85,6 +92,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   private static Plan addTo(Plan plan) {
     List<ExtraWorkload> activities = new ArrayList<>(plan.workload().activities());
     activities.add(ExtraWorkload.CROSS_PARTITION);
+    activities.add(ExtraWorkload.LEASES_ACROSS);
     return plan.cluster().groups() == 1
         ? plan
         : plan.with(plan.cluster(), plan.workload().withActivities(activities).slower(2));
@@ -132,7 +140,21 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
       ReadProgress.check(context, bank);
     }
     context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);
+    context.await(TIMEOUT_NANOS, STEP_NANOS, this::orphan);
     bank.checkAtRest("in the end", world);
+  }
+
+  /** All leases with remote keys are short. The audit checks that each such key has its proxy. */
+  private @Nullable Violation orphan() {
+    for (SimNode node : context.coreNodes()) {
+      Subject subject = node.subject();
+      for (int group = 1; subject != null && group <= context.plan().cluster().groups(); group++) {
+        if (subject.hasProxy(group) && subject.replica(group).leads()) {
+          return new Violation(NO_ORPHANS, "group " + group + " keeps the proxy of an ended lease");
+        }
+      }
+    }
+    return null;
   }
 
   /** Looks only at leaders, because other checks compare the followers with them. */
@@ -175,6 +197,12 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     }
     if (!world.exempts(Exemption.TORN_TRANSACTIONS, world.traced(Trace.REFOUNDED) > 0)) {
       context.checkTransactions(journal);
+      if (proxies != null
+          && proxies.violation != null
+          && context.isOn(NEVER_EARLY)
+          && !context.oracles().mayHaveLostWrites()) {
+        throw new Violation(NEVER_EARLY, proxies.violation);
+      }
     }
   }
 }
