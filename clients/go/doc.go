@@ -25,7 +25,7 @@
 //
 // # Groups
 //
-// Each key belongs to one Raft group. A lease stays within one group. So do a transaction and a fenced write,
+// Each key belongs to one Raft group. A lease, a transaction and a fenced write stay within one group,
 // unless the cluster allows cross-partition transactions. Keys with the same
 // part in braces, such as "{cart}:items" and "{cart}:total", are always in the same group.
 package apexkv

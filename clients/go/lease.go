@@ -8,7 +8,8 @@ import (
 // A Lease is a set of keys that disappear together when their owner stops. The client renews the lease until it is closed.
 // If the process ends or is cut off, the keys expire after the lease's time to live.
 //
-// A lease has at most 1,024 keys, its name included, and all must be in one group. Any number of goroutines may use it.
+// A lease has at most 1,024 keys, its name included. Those outside the name's group vanish shortly after it ends.
+// Any number of goroutines may use it.
 type Lease struct {
 	client   *Client
 	name     string

@@ -392,7 +392,10 @@ export interface Renewed {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** Keys that disappear together when the lease is closed or not renewed: at most 1,024, all in one group. */
+/**
+ * Keys that disappear when the lease is closed or not renewed: at most 1,024. Those outside the name's group vanish
+ * shortly after the others.
+ */
 export interface Lease extends Renewed {
   /** A later lease with the same name has a higher id. */
   readonly id: number;

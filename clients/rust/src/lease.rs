@@ -34,7 +34,8 @@ impl ApexClient {
 /// Keys that disappear together when their owner stops. If the process ends or is cut off, they expire after the
 /// lease's time to live. Dropping the lease is a [`close`](Lease::close).
 ///
-/// A lease has at most 1,024 keys, its name included, and all must be in one group.
+/// A lease has at most 1,024 keys, its name included. Those outside the name's group vanish shortly
+/// after it ends.
 #[derive(Debug)]
 #[must_use = "dropping a lease removes its keys"]
 pub struct Lease {

@@ -17,7 +17,8 @@ class Lease:
     """Keys that disappear together when their owner stops; see :meth:`ApexClient.lease`.
 
     The client renews the lease until it is closed. If the process ends or is cut off, the keys expire after the lease's
-    time to live. It has at most 1,024 keys, its name included, and all must be in one group. Threads may share it.
+    time to live. It has at most 1,024 keys, its name included. Those outside the name's group vanish shortly
+    after it ends. Threads may share it.
 
     :ivar name: its first key, whose value is empty
     :ivar id: later leases with the same name have higher ids

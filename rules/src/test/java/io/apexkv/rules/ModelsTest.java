@@ -38,6 +38,7 @@ class ModelsTest {
   private static final Model MEMBERSHIP = new Model("Membership", "1", 1);
   private static final Model RANGE_REPAIR = new Model("RangeRepair", "1", 1);
   private static final Model TWO_PHASE_COMMIT = new Model("TwoPhaseCommit", "1", 1);
+  private static final Model PROXIES = new Model("ProxyLease", "1", 1);
   private static final Model READS = new Model("CrossPartitionRead", "1", 1);
   private static final Model EXPIRY = new Model("ExpiringRead", "1", 1);
   private static final Model HOLDS = new Model("ReadHolds", "1", 1);
@@ -138,6 +139,24 @@ class ModelsTest {
   void eachBugOfTwoPhaseCommitIsFound(String name, String invariant) throws Exception {
     String alone = "INVARIANTS " + invariant; // another invariant may fail in an earlier state
     check(TWO_PHASE_COMMIT, VIOLATED, invariant + " is violated", bug(name), alone);
+  }
+
+  @Test
+  void remoteKeysEndAfterTheirLease() throws Exception {
+    check(PROXIES, 0, "No error has been found", bug("none"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "PollsName",
+        "LeaderDenies",
+        "ProxyBeforeLink",
+        "EndPassesIntent",
+        "VotesWithoutProxy"
+      })
+  void eachBugOfProxyLeasesIsFound(String name) throws Exception {
+    check(PROXIES, VIOLATED, "Safe is violated", bug(name));
   }
 
   @Test

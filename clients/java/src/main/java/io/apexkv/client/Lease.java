@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>A lease has at most 1,024 keys, its name included, and all must be in one group. Any number of
- * threads may use it.
+ * <p>A lease has at most 1,024 keys, its name included. Those outside the name's group vanish
+ * shortly after it ends. Any number of threads may use it.
  */
 public final class Lease implements AutoCloseable {
 
@@ -108,7 +108,10 @@ public final class Lease implements AutoCloseable {
     return renewals.lost();
   }
 
-  /** Removes all its keys at once. If the cluster does not answer, the client goes on trying. */
+  /**
+   * Removes its keys: at once in the name's group, and elsewhere shortly after. If the cluster does
+   * not answer, the client goes on trying.
+   */
   @Override
   public void close() {
     client.awaitEnd(closeAsync());

@@ -199,10 +199,10 @@ final class LeasesAcrossPartitionsTest {
 
   @Test
   void remoteKeysOutlastAnOutageOfTheirHomeAndEndAfterARestart() {
-    run("GRANT $1l x #1000");
+    run("GRANT $1l x #3000");
     run("LEASE $1l; PUT_LEASED $2a 1");
     cutOff(1);
-    cluster.run(4_000);
+    cluster.run(5_000);
     assertEquals("THEN 1", run("GET $2a"));
     cluster.healAll();
     cluster.restartAll();
