@@ -63,5 +63,5 @@ func (l *Lease) Transaction() *Transaction {
 // closed with the client. The lease is then not renewed any more.
 func (l *Lease) Lost() <-chan struct{} { return l.renewals.lost }
 
-// Close removes all keys of the lease at once. After an error, the client goes on trying in the background.
+// Close removes the keys of the lease. After an error, the client goes on trying in the background.
 func (l *Lease) Close() error { return l.renewals.release() }

@@ -77,7 +77,7 @@ impl Lease {
         self.renewals.wait_lost(timeout)
     }
 
-    /// Removes all its keys at once. After an error, the client goes on trying in the background.
+    /// Removes its keys. After an error, the client goes on trying in the background.
     pub fn close(mut self) -> Result<()> {
         self.renewals.release()
     }

@@ -54,5 +54,5 @@ class Lease:
         return Transaction().in_lease(self.name, self.id)._within(self._renewals.era)
 
     def close(self) -> None:
-        """Removes all its keys at once. If the cluster does not answer, the client goes on trying."""
+        """Removes its keys. If the cluster does not answer, the client goes on trying."""
         self._renewals.release(self.transaction().revoke(self.name))
