@@ -545,7 +545,7 @@ public final class KeyRequests implements CommandHandler {
           ? "BUSY: this node still reads the cluster's settings; try again"
           : clauses.groupsProblem(placement) + POLICY_HINT;
     }
-    String refusal = clauses.needsOnePartition() ? maps.refusal(FeatureGate.LEASES_ACROSS) : null;
+    String refusal = clauses.usesLeaseOrLock() ? maps.refusal(FeatureGate.LEASES_ACROSS) : null;
     return ErrorCause.LEVEL_TOO_LOW.matches(refusal)
         ? ErrorCause.LEASE_ACROSS_PARTITIONS.message()
         : refusal;
@@ -576,7 +576,7 @@ public final class KeyRequests implements CommandHandler {
         return true;
       }
     }
-    return clauses.needsOnePartition();
+    return clauses.usesLeaseOrLock();
   }
 
   private MemoryDemand growthOfOperation() {

@@ -146,7 +146,7 @@ public final class TxnStepRequests implements CommandHandler {
       return false;
     }
     part.propose(frame, entry, proposal);
-    if (maps.allows(FeatureGate.LEASES_ACROSS) || part.clauses().needsOnePartition()) {
+    if (maps.allows(FeatureGate.LEASES_ACROSS) || part.clauses().usesLeaseOrLock()) {
       proposal.flags(EntryCodec.LEASES_ACROSS);
     }
     part.growth(growth);

@@ -82,7 +82,7 @@ final class LinkPhase implements PendingTxn.Phase {
   private void done(long group) {
     awaited.remove(group);
     if (awaited.isEmpty()) {
-      txn.phase = new QueuePhase(coordinator, txn, new TxnPlan(clauses, placement));
+      txn.phase = new QueuePhase(coordinator, txn, new TxnPlan(clauses, placement, null));
       txn.phase.tick();
     }
   }

@@ -96,8 +96,8 @@ public enum ClauseKind {
     return this == GRANT || this == RENEW || this == REVOKE;
   }
 
-  /** Whether it uses a lease or changes a lock, which a cross-partition transaction cannot do. */
-  public boolean needsOnePartition() {
+  /** Whether it uses a lease or changes a lock. */
+  public boolean usesLeaseOrLock() {
     return switch (this) {
       case LEASE, GRANT, PUT_LEASED, RENEW, REVOKE, LOCK, RENEW_LOCK, UNLOCK -> true;
       default -> false;

@@ -241,10 +241,10 @@ public final class Clauses {
     return true;
   }
 
-  /** Whether any clause {@linkplain ClauseKind#needsOnePartition needs one partition}. */
-  public boolean needsOnePartition() {
+  /** Whether any clause {@linkplain ClauseKind#usesLeaseOrLock uses a lease or changes a lock}. */
+  public boolean usesLeaseOrLock() {
     for (int i = 0; i < count; i++) {
-      if (kinds[i].needsOnePartition()) {
+      if (kinds[i].usesLeaseOrLock()) {
         return true;
       }
     }
