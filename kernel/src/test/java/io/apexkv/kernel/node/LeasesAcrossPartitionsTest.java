@@ -15,6 +15,7 @@ import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.LeaseStep;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ResultCodes;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,8 +50,12 @@ final class LeasesAcrossPartitionsTest {
     return MiniTransaction.run(operator.client(1), keys(text));
   }
 
+  private MiniClient clientOfLeader(int group) {
+    return operator.client(Objects.requireNonNull(cluster.leader(group)).node);
+  }
+
   private MiniClient send(int group, String text) {
-    MiniClient client = operator.client(cluster.leader(group).node);
+    MiniClient client = clientOfLeader(group);
     MiniTransaction.send(client, keys(text));
     return client;
   }
@@ -228,7 +233,7 @@ final class LeasesAcrossPartitionsTest {
     run("GRANT $1l x #9000");
     run("LEASE $1l; PUT_LEASED $2a 1");
     run("REVOKE $1l");
-    MiniClient backup = operator.client(cluster.leader(2).node);
+    MiniClient backup = clientOfLeader(2);
     backup.send(ClientCommand.PAUSE_WRITES, new Payload().u64(500));
     cluster.run(400);
     assertEquals("THEN 1", run("GET $2a"));
