@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -130,7 +131,18 @@ public final class QuorumKeyspace {
    * @throws FailedException from the stream, if any partition has too few copies for a read
    */
   public Stream<KeyValue> scan(Scan scan) {
-    MergedScan pages = new MergedScan(scan, List.of(0L), (none, rest) -> () -> scanPage(rest));
+    return scan(scan, 0);
+  }
+
+  /**
+   * The same, but the stream fails unless the keyspace has this id in the cluster map. So it never
+   * continues in a new keyspace of the same name. Nodes of 0.3.0 ignore the id.
+   */
+  public Stream<KeyValue> scan(Scan scan, int id) {
+    Function<Scan, Page> read =
+        rest ->
+            client.await(client.ask(ClientRequest.scanIn(name, id, rest), Page.class::cast), false);
+    MergedScan pages = new MergedScan(scan, List.of(0L), (none, rest) -> () -> read.apply(rest));
     int traits = Spliterator.ORDERED | Spliterator.NONNULL;
     return StreamSupport.stream(Spliterators.spliteratorUnknownSize(pages, traits), false);
   }

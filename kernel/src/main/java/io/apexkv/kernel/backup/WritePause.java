@@ -5,6 +5,7 @@ package io.apexkv.kernel.backup;
  * and cannot be extended. It only helps a {@link CutSearch} to succeed; no guarantee depends on it.
  */
 public final class WritePause {
+  /** The pause of a backup's first search. */
   public static final int DEFAULT_MILLIS = 150;
 
   /** The client libraries leave a node that holds their writes for much longer. */

@@ -97,7 +97,7 @@ public final class BackupRequests implements CommandHandler {
 
   /** {@code apex backup} retries every error but NOT_ALLOWED until its timeout. */
   private @Nullable String tearingProblem(long client) {
-    return client != SnapshotOffer.POINT_IN_TIME && maps.map().policy().crossPartitionTransactions()
+    return client != SnapshotOffer.POINT_IN_TIME && maps.map().spansPartitions()
         ? ErrorCause.NOT_ALLOWED.message(
             "cross-partition transactions are on, and this backup would tear them, whatever"
                 + " the user; use 'apex backup' of the servers' version, without --max-pause 0")

@@ -103,11 +103,18 @@ public final class KeyspaceRequests implements CommandHandler, CallListener, Sca
       Keyspace keyspace =
           maps.map().keyspaces().named(frame, payload + Integer.BYTES, frame.getInt(payload));
       refusal =
-          keyspace == null || node == null
+          keyspace == null || node == null || scansAnother(keyspace, frame, payload)
               ? noSuchKeyspace(frame, payload)
               : begin(node, keyspace, request, frame);
     }
     answers.refuses(request, refusal);
+  }
+
+  /** In place of its group, a SCAN may have the id that the keyspace must have. */
+  private boolean scansAnother(Keyspace keyspace, ByteBuffer frame, int payload) {
+    int parts = payload + Integer.BYTES + frame.getInt(payload) + 1;
+    long id = code == ClientCommand.SCAN ? frame.getLong(parts) : 0;
+    return id != 0 && id != keyspace.id();
   }
 
   /** The error for an IN_KEYSPACE, up to the code of its operation; null if there is none. */

@@ -295,6 +295,11 @@ public record ClusterMap(
         ofFounders(founders, partitions().size()).withLevel(level).with(identity));
   }
 
+  /** Whether a transaction may write to several partitions, and there are several. */
+  public boolean spansPartitions() {
+    return policy.crossPartitionTransactions() && partitions().size() > 1;
+  }
+
   /** Whether the cluster's level has a feature. */
   public boolean allows(FeatureGate gate) {
     return gate.isOpenAt(level);

@@ -10,7 +10,8 @@ public enum FeatureGate {
   ATOMIC_SCANS(ClusterLevel.FIVE, "an atomic scan"),
   SLICES(ClusterLevel.FIVE, "a write of over 64 clauses across partitions"),
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),
-  SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment");
+  SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment"),
+  SCAN_BY_ID(ClusterLevel.FIVE, "a scan of a quorum keyspace by its id");
 
   private final int level;
   private final String refusal;

@@ -243,8 +243,13 @@ public final class ClientRequest {
 
   /** Reads the first keys of a scan in a quorum keyspace. Ends with a {@link Page}. */
   public static ClientRequest scanIn(String keyspace, Scan scan) {
+    return scanIn(keyspace, 0, scan);
+  }
+
+  /** The same, but it fails unless the keyspace has this id. 0 stands for any. */
+  public static ClientRequest scanIn(String keyspace, int id, Scan scan) {
     ByteBuffer frame = keyspaceFrame(keyspace, ClientCommand.SCAN, scan.payloadBytes());
-    scan.encode(0, frame.slice(frame.capacity() - scan.payloadBytes(), scan.payloadBytes()));
+    scan.encode(id, frame.slice(frame.capacity() - scan.payloadBytes(), scan.payloadBytes()));
     ClientRequest request = new ClientRequest(ClientCommand.IN_KEYSPACE, null, frame, 0);
     request.isKeyspaceScan = true;
     request.keyHash = keyspace.hashCode();

@@ -22,7 +22,7 @@ import java.util.function.LongConsumer;
  * The state machine that saves all groups. First the leaders confirm with a majority how far their
  * logs are committed. After that any node can give a snapshot that reaches so far. To show one
  * moment, the backup also captures each group's changes, finds a consistent cut, and rolls the
- * snapshots forward to it.
+ * snapshots forward to it. Without a cut, it fails.
  *
  * <p>A <i>step</i> is one {@link State} for one group. A failed attempt is repeated at the next
  * node, until the step's timeout has passed and every node has failed. A group whose capture is
@@ -36,7 +36,7 @@ public final class Backup implements AutoCloseable {
 
   private static final String CUT_REMEDY =
       "Check with 'apex status' that every group has a leader. If the cluster is overloaded or"
-          + " distant, raise --max-pause.";
+          + " distant, raise --timeout or --max-pause, or run the command closer to the nodes.";
   private static final String PASS_REMEDY =
       "Check with 'apex status'. Use a faster network or disk, or a time with fewer writes.";
 
@@ -62,8 +62,8 @@ public final class Backup implements AutoCloseable {
         case READING_INDEX -> next == READING_INDEX || next == CAPTURING || next == COPYING;
         case CAPTURING -> next == COPYING;
         case COPYING -> next == CAPTURING || next == COPYING || next == FINDING_CUT;
-        case FINDING_CUT -> next == CATCHING_UP || next == COPYING;
-        case CATCHING_UP -> next == ROLLING_FORWARD || next == CAPTURING || next == COPYING;
+        case FINDING_CUT -> next == CATCHING_UP;
+        case CATCHING_UP -> next == ROLLING_FORWARD || next == CAPTURING;
         case ROLLING_FORWARD -> next == ROLLING_FORWARD;
         case ENDED -> false;
       };
@@ -73,13 +73,12 @@ public final class Backup implements AutoCloseable {
   /**
    * The settings of a backup.
    *
-   * @param maxPauseMillis 0 to save each group at its own moment
-   * @param needsCut whether to fail if no cut is found, instead of saving each group on its own
+   * @param maxPauseMillis the bound of a pause that {@link CutFinder} doubles; 0 to save each group
+   *     at its own moment
    * @param timeoutNanos of each step
    * @param pieceBytes the size of a fetch, a multiple of a block's payload
    */
-  public record Options(
-      int groups, int maxPauseMillis, boolean needsCut, long timeoutNanos, int pieceBytes) {}
+  public record Options(int groups, int maxPauseMillis, long timeoutNanos, int pieceBytes) {}
 
   /** How a backup has ended. */
   public sealed interface Result {}
@@ -90,8 +89,7 @@ public final class Backup implements AutoCloseable {
    * @param isPointInTime whether they show one moment
    * @param pauseMillis the longest pause of writes; 0 if there was none
    */
-  public record Saved(boolean isPointInTime, long pauseMillis, boolean foundNoCut)
-      implements Result {}
+  public record Saved(boolean isPointInTime, long pauseMillis) implements Result {}
 
   /** The backup has failed. {@code lastReason} is the last node's error. */
   public record Failed(String problem, String remedy, String lastReason) implements Result {}
@@ -127,7 +125,6 @@ public final class Backup implements AutoCloseable {
   private int group;
   private long deadlineNanos;
   private int failedPasses;
-  private boolean foundNoCut;
   private long copiedBytes;
 
   /** Only while {@link State#COPYING}. */
@@ -157,7 +154,7 @@ public final class Backup implements AutoCloseable {
   }
 
   private boolean usesCut() {
-    return options.groups > 1 && options.maxPauseMillis > 0 && !foundNoCut;
+    return options.groups > 1 && options.maxPauseMillis > 0;
   }
 
   private void enter(State next, int nextGroup) {
@@ -192,8 +189,7 @@ public final class Backup implements AutoCloseable {
         && !(hasPassed(deadlineNanos) && sources.haveAllFailed())) {
       network.after(RETRY_NANOS, this::attempt);
     } else if (state == State.FINDING_CUT) {
-      giveUpCut(
-          failure("find a consistent cut of all groups", sources.failures(), CUT_REMEDY, reason));
+      end(failure("find a consistent cut of all groups", sources.failures(), CUT_REMEDY, reason));
     } else {
       String step =
           switch (state) {
@@ -247,7 +243,7 @@ public final class Backup implements AutoCloseable {
     }
     Captured capture = captured.get(group);
     long version = capture == null ? readIndexes[group - 1] : capture.startVersion;
-    boolean isOneMoment = options.maxPauseMillis > 0 && !foundNoCut;
+    boolean isOneMoment = options.maxPauseMillis > 0;
     long kind = isOneMoment ? SnapshotOffer.POINT_IN_TIME : SnapshotOffer.TAKES_TABLES;
     Consumer<@Nullable ByteBuffer> then =
         offer -> {
@@ -310,7 +306,10 @@ public final class Backup implements AutoCloseable {
     if (group < options.groups) {
       enter(state, group + 1);
     } else {
-      end(new Saved(usesCut() || options.groups == 1, cutFinder.longestPauseMillis(), foundNoCut));
+      Check.that(
+          options.maxPauseMillis == 0 || options.groups == 1 || cut.positions().size() == group,
+          "a backup that may pause ends only with a cut");
+      end(new Saved(usesCut() || options.groups == 1, cutFinder.longestPauseMillis()));
     }
   }
 
@@ -349,18 +348,7 @@ public final class Backup implements AutoCloseable {
     if (++failedPasses < MAX_PASSES) {
       continuePass();
     } else {
-      giveUpCut(
-          failure("capture the writes during the backup", " " + problem + ".", PASS_REMEDY, ""));
-    }
-  }
-
-  private void giveUpCut(Failed failure) {
-    if (options.needsCut) {
-      end(failure);
-    } else {
-      foundNoCut = true;
-      dropCaptures();
-      enter(State.COPYING, 1);
+      end(failure("capture the writes during the backup", " " + problem + ".", PASS_REMEDY, ""));
     }
   }
 
@@ -417,18 +405,14 @@ public final class Backup implements AutoCloseable {
     fetchersByAddress.values().forEach(fetcher -> fetcher.end("the backup has ended"));
   }
 
-  private void dropCaptures() {
-    endFetchers();
-    captured.values().forEach(each -> each.spool.close());
-    captured.clear();
-  }
-
   /** Frees connections and storage. To cancel a backup, also stop running its callbacks. */
   @Override
   public void close() {
     state = State.ENDED;
     sources.disconnect();
     closeCopy();
-    dropCaptures();
+    endFetchers();
+    captured.values().forEach(each -> each.spool.close());
+    captured.clear();
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.backup.client;
 
 import io.apexkv.kernel.backup.CutSearch;
 import io.apexkv.kernel.backup.LeaderPosition;
+import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.backup.client.BackupNetwork.Connection;
 import io.apexkv.kernel.backup.client.BackupNetwork.Response;
 import io.apexkv.kernel.base.Nullable;
@@ -12,13 +13,16 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Runs {@link CutSearch}es against a cluster's leaders, one at a time. */
+/**
+ * Runs {@link CutSearch}es against a cluster's leaders, one at a time. Each search that finds no
+ * cut doubles the next one's pause, up to a maximum.
+ */
 public final class CutFinder {
   private static final long MILLI = 1_000_000;
   private static final long DRAIN_POLL_NANOS = MILLI;
   private static final long CONFIRM_POLL_NANOS = 10 * MILLI;
 
-  /** Between two searches, writes run for this many times the maximum pause. */
+  /** Between two searches, writes run for this many times the last pause. */
   private static final int BACKOFF_FACTOR = 3;
 
   /** The position of each group, in group order, and the time at which the pause began. */
@@ -29,6 +33,7 @@ public final class CutFinder {
   private final int maxPauseMillis;
   private final Consumer<Cut> found;
   private final Consumer<String> failed;
+  private int pauseMillis;
   private long longestPauseNanos;
 
   /** Each search ends in one of the callbacks. {@code failed} gets the reason. */
@@ -43,11 +48,12 @@ public final class CutFinder {
     this.maxPauseMillis = maxPauseMillis;
     this.found = found;
     this.failed = failed;
+    pauseMillis = Math.min(maxPauseMillis, WritePause.DEFAULT_MILLIS);
   }
 
   /** An upper bound for the longest pause of all searches. */
   long longestPauseMillis() {
-    return Math.min(maxPauseMillis, Math.ceilDiv(longestPauseNanos, MILLI));
+    return Math.min(pauseMillis, Math.ceilDiv(longestPauseNanos, MILLI));
   }
 
   /** Starts a search among the leaders that one node knows. */
@@ -69,7 +75,7 @@ public final class CutFinder {
   }
 
   private final class Search {
-    private final CutSearch search = new CutSearch(groups, maxPauseMillis);
+    private final CutSearch search = new CutSearch(groups, pauseMillis);
     private final TreeMap<String, Connection> leaders = new TreeMap<>();
 
     // Of the collect in flight.
@@ -139,7 +145,8 @@ public final class CutFinder {
     private void end(@Nullable List<LeaderPosition> cut) {
       leaders.values().forEach(Connection::close);
       if (cut == null) {
-        long backoffNanos = maxPauseMillis * MILLI * BACKOFF_FACTOR;
+        long backoffNanos = pauseMillis * MILLI * BACKOFF_FACTOR;
+        pauseMillis = Math.min(maxPauseMillis, 2 * pauseMillis);
         network.after(backoffNanos, () -> failed.accept(search.problem()));
       } else {
         found.accept(new Cut(cut, pausedAtNanos));

@@ -38,15 +38,14 @@ import picocli.CommandLine.Parameters;
     description = {
       "Backs up a running cluster to one file, with its keyspaces, users and policy.",
       "The backup contains every write acknowledged before the command began. It shows all"
-          + " partitions at one point in time, for which writes pause briefly. 'apex restore'"
-          + " creates a new cluster from the file."
+          + " partitions at one point in time, for which writes pause briefly, or fails. 'apex"
+          + " restore' creates a new cluster from the file."
     },
     sortOptions = false,
     exitCodeList = {
       "0:The file is complete and on disk, or written to standard output.",
       "1:The backup failed.",
-      "2:The file is written, but may lack data of a quorum keyspace, or contain keys of a"
-          + " recreated one.",
+      "2:The file is written, but may lack data of a quorum keyspace.",
       "3:No node is reachable.",
       ExitCodes.WRONG_USE_TEXT
     },
@@ -85,10 +84,11 @@ public final class BackupCommand extends ClusterCommand {
       names = "--max-pause",
       paramLabel = "MS",
       converter = Durations.InMillis.class,
-      defaultValue = "" + WritePause.DEFAULT_MILLIS,
+      defaultValue = "" + WritePause.MAX_MILLIS,
       description =
-          "The longest pause of writes, up to 1000. With 0, each partition is saved at a"
-              + " different moment. Default: ${DEFAULT-VALUE}.")
+          "The longest pause of writes, up to 1000. The pause begins at up to 150, and doubles"
+              + " until it suffices. With 0, each partition is saved at a different moment."
+              + " Default: ${DEFAULT-VALUE}.")
   private int maxPauseMillis;
 
   @Option(names = "--without-keyspaces", description = "Excludes quorum keyspaces.")
@@ -154,9 +154,7 @@ public final class BackupCommand extends ClusterCommand {
       throw new UserMistake(ExitCodes.FAILED, refused.problem(), "Check its disk, and try again.");
     }
     if (!saved.groups.isPointInTime()) {
-      String cause =
-          saved.groups.foundNoCut() ? "no cut was found; see --max-pause" : "--max-pause is 0";
-      screen.err().println("the groups show no single moment, because " + cause);
+      screen.err().println("the groups show no single moment, because --max-pause is 0");
     }
     if (withoutKeyspaces && !leftOut.isEmpty()) {
       screen.err().println("quorum keyspaces are not in the file: " + String.join(", ", leftOut));
@@ -193,14 +191,11 @@ public final class BackupCommand extends ClusterCommand {
       ClusterMap map = withoutKeyspaces ? ClusterMap.UNKNOWN : known;
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, sources, map, timeout, progress);
       ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());
-      if (maxPauseMillis == 0 && known.policy().crossPartitionTransactions()) {
+      if (maxPauseMillis == 0 && known.spansPartitions()) {
         throw new UserMistake(
             "--max-pause 0 would tear this cluster's cross-partition transactions.",
             "Leave the option out, or give 1 to " + WritePause.MAX_MILLIS + ".");
       }
-      boolean needsCut =
-          known.policy().crossPartitionTransactions()
-              || spec.commandLine().getParseResult().hasMatchedOption("--max-pause");
       Backup.Saved groups =
           new BackupRun(sources, writer, progress)
               .run(
@@ -208,8 +203,7 @@ public final class BackupCommand extends ClusterCommand {
                   keyspaces.keyspaces().size(),
                   users.capacity(),
                   RestoredPolicy.savedOf(known),
-                  maxPauseMillis,
-                  needsCut);
+                  maxPauseMillis);
       keyspaces.run(writer, began);
       if (users.hasRemaining()) {
         writer.addUsers(users);

@@ -39,15 +39,8 @@ final class BackupRun {
    * Writes the header and all groups. So many quorum keyspaces and bytes of users must follow.
    *
    * @param maxPauseMillis 0 to save each group at its own moment
-   * @param needsCut whether to fail if no cut is found, instead of saving each group on its own
    */
-  Backup.Saved run(
-      Instant began,
-      int keyspaces,
-      int usersBytes,
-      Policy policy,
-      int maxPauseMillis,
-      boolean needsCut)
+  Backup.Saved run(Instant began, int keyspaces, int usersBytes, Policy policy, int maxPauseMillis)
       throws IOException {
     ClusterDescription cluster = sources.retry("reach the cluster", sources::describe);
     int groups = cluster.placement().partitions();
@@ -59,7 +52,7 @@ final class BackupRun {
     ClusterId id = new ClusterId(cluster.clusterHigh(), cluster.clusterLow());
     writer.begin(new BackupHeader(id, began, groups, keyspaces, usersBytes, policy));
     long timeoutNanos = sources.timeout.toNanos();
-    var options = new Backup.Options(groups, maxPauseMillis, needsCut, timeoutNanos, PIECE_BYTES);
+    var options = new Backup.Options(groups, maxPauseMillis, timeoutNanos, PIECE_BYTES);
     return switch (run(options, new FileBackupStorage(writer, began))) {
       case Backup.Saved saved -> saved;
       case Backup.Failed(String problem, String remedy, String lastReason) -> {

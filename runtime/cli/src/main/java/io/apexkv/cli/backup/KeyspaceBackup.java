@@ -13,6 +13,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.backup.KeyspaceWriter;
 import io.apexkv.server.backup.SavedKeyspace.MissingWrites;
@@ -72,7 +73,9 @@ final class KeyspaceBackup {
         writer.endKeyspace(keyspace.settings(), save(keyspace, client, writer));
       }
     }
-    checkForDrops(writer);
+    if (!map.allows(FeatureGate.SCAN_BY_ID)) {
+      checkForDrops(writer);
+    }
     writer.end(began);
   }
 
@@ -85,7 +88,8 @@ final class KeyspaceBackup {
     try {
       ResumingScan items =
           new ResumingScan(
-              scan -> client.keyspace(name).scan(scan).iterator(), map.servers().size());
+              scan -> client.keyspace(name).scan(scan, keyspace.id()).iterator(),
+              map.servers().size());
       for (KeyValue item = items.next(); item != null; item = items.next()) {
         writer.add(item.key(), item.value(), item.stamp().time(), item.stamp().origin());
         if (++keys % KEYS_BETWEEN_REPORTS == 0) {
@@ -106,9 +110,9 @@ final class KeyspaceBackup {
   }
 
   /**
-   * Marks the keyspaces that were dropped during the backup. A scan addresses its keyspace by name,
-   * and so would continue in a new keyspace of that name. One check serves all keyspaces, because
-   * reading the map waits for silent nodes.
+   * Marks the keyspaces that were dropped during the backup. A node of 0.3.0 scans a keyspace by
+   * name, and so would continue in a new keyspace of that name. One check serves all keyspaces,
+   * because reading the map waits for silent nodes.
    */
   private void checkForDrops(KeyspaceWriter writer) throws IOException {
     progress.showTimed("checking for dropped keyspaces");

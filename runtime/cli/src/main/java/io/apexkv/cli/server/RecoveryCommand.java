@@ -59,7 +59,7 @@ abstract class RecoveryCommand extends MapCommand {
 
   /** What a dry run says about transactions, if some partition is about to lose data. */
   static List<String> tornTransactionWarning(ClusterMap map) {
-    return map.policy().crossPartitionTransactions() && map.partitions().size() > 1
+    return map.spansPartitions()
         ? List.of(
             "This can TEAR cross-partition transactions: their writes may stay in some partitions,"
                 + " and be lost in others. Afterwards, check data that must agree across"

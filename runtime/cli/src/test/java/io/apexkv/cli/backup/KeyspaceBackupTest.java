@@ -1,12 +1,14 @@
 package io.apexkv.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.admin.MapClient;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.ApexClient;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
@@ -33,6 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 @Timeout(120)
@@ -48,10 +52,12 @@ class KeyspaceBackupTest {
 
   @TempDir Path directory;
 
-  @Test
-  void aKeyspaceThatIsRecreatedDuringTheBackupIsReported() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void aKeyspaceThatIsRecreatedDuringTheBackupIsNotRead(int level) throws Exception {
     NodeSettings node =
-        RunningNode.formatted(directory.resolve("node"), 1, RunningNode.members(1), 1);
+        RunningNode.formatted(directory.resolve("node"), 1, RunningNode.members(1), 1)
+            .withCompatibility(new Compatibility(level));
     List<String> addresses = List.of(node.localAddress());
     try (RunningNode _ = RunningNode.start(node);
         KeyValueClient admin = KeyValueClient.await(node.port());
@@ -64,16 +70,17 @@ class KeyspaceBackupTest {
 
       admin.change(new MapChange.DropKeyspace(before.keyspaces().rows().getFirst().id()));
       admin.change(CREATE);
-      assertEquals(
-          List.of(
-              "Keyspace carts was dropped during the backup. If it was created again, the file may"
-                  + " also have keys of the new keyspace."),
-          problems(sources, addresses, before));
+      List<String> problems = problems(sources, addresses, before);
+      assertTrue(problems.getFirst().contains("carts failed after 0 keys"), problems::toString);
+      assertEquals(level == 4, problems.getLast().contains("dropped during the backup"));
       assertEquals(MissingWrites.KEYS, missingInFile());
     }
   }
 
-  /** The node can serve the whole scan, but can't know what the others have dropped meanwhile. */
+  /**
+   * At level 4, a node can serve the whole scan, but can't know what the others have dropped
+   * meanwhile.
+   */
   @Test
   void anIsolatedNodeDoesNotConfirmAKeyspace() throws Exception {
     List<Member> members = RunningNode.members(3);
@@ -86,7 +93,8 @@ class KeyspaceBackupTest {
       for (int id = 1; id <= 3; id++) {
         nodes.add(
             RunningNode.start(
-                RunningNode.formatted(directory.resolve("node" + id), id, members, 1)));
+                RunningNode.formatted(directory.resolve("node" + id), id, members, 1)
+                    .withCompatibility(new Compatibility(4))));
       }
       MapClient maps = new MapClient(first, LONG);
       maps.change(
@@ -97,8 +105,7 @@ class KeyspaceBackupTest {
       try (ApexClient client = ApexClient.connect(first.getFirst())) {
         client.keyspace("carts").put("k", "v"); // with W = 3, every copy now serves
       }
-      new BackupRun(sources, file, progress)
-          .run(Instant.now(), 1, 0, RestoredPolicy.DEFAULT, 0, false);
+      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, RestoredPolicy.DEFAULT, 0);
       nodes.closeNewest();
       nodes.closeNewest();
 
@@ -122,8 +129,7 @@ class KeyspaceBackupTest {
     try (BackupWriter file = new BackupWriter(file())) {
       KeyspaceBackup keyspaces =
           new KeyspaceBackup(Reachable.at(addresses), sources, map, LONG, progress);
-      new BackupRun(sources, file, progress)
-          .run(Instant.now(), 1, 0, RestoredPolicy.DEFAULT, 0, false);
+      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, RestoredPolicy.DEFAULT, 0);
       keyspaces.run(file, Instant.now());
       file.commit();
       return keyspaces.problems();

@@ -5,7 +5,6 @@ import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.backup.client.Backup;
 import io.apexkv.kernel.backup.client.BackupStorage;
 import io.apexkv.kernel.base.Check;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.Items;
@@ -61,7 +60,11 @@ final class SimulatedBackup implements BackupStorage {
   private Spool group = newSpool();
   private SimulatedBackupNetwork network;
   private long beganNanos;
-  private Backup.@Nullable Saved saved;
+  private boolean isComplete;
+  private boolean hasCut;
+
+  /** Whether the run after a failure has the default --max-pause. */
+  private boolean mayDouble;
 
   /** Starts a backup of a running cluster. Unless it {@code pauses}, it has --max-pause 0. */
   SimulatedBackup(World world, boolean pauses, Consumer<SimulatedBackup> whenComplete) {
@@ -78,21 +81,23 @@ final class SimulatedBackup implements BackupStorage {
     beganNanos = world.nowNanos();
     int groupCount = world.plan().cluster().groups();
     int pieceBytes = Sectors.payloadCapacity((2 + (int) prng.below(7)) * BLOCK);
-    var options =
-        new Backup.Options(groupCount, maxPauseMillis, prng.chance(1, 2), timeoutNanos, pieceBytes);
+    mayDouble = !prng.chance(1, 2);
+    var options = new Backup.Options(groupCount, maxPauseMillis, timeoutNanos, pieceBytes);
     var _ = new Backup(network, this, options, result -> ended(result, maxPauseMillis > 0));
   }
 
   private void ended(Backup.Result result, boolean hasPaused) {
     switch (result) {
-      case Backup.Saved all -> {
-        saved = all;
+      case Backup.Saved _ -> {
+        isComplete = true;
+        hasCut = hasPaused && groups.size() > 1;
         whenComplete.accept(this);
       }
       case Backup.Failed failed -> {
         boolean pauses = hasPaused || ErrorCause.NOT_ALLOWED.matches(failed.lastReason());
         network = new SimulatedBackupNetwork(world, prng, false);
-        network.after(MILLI, () -> run(pauses ? WritePause.DEFAULT_MILLIS : 0, TIMEOUT_NANOS));
+        int maxMillis = mayDouble ? WritePause.MAX_MILLIS : WritePause.DEFAULT_MILLIS;
+        network.after(MILLI, () -> run(pauses ? maxMillis : 0, TIMEOUT_NANOS));
       }
     }
   }
@@ -103,12 +108,12 @@ final class SimulatedBackup implements BackupStorage {
   }
 
   boolean isComplete() {
-    return saved != null;
+    return isComplete;
   }
 
-  /** Whether it is complete, and has several groups that claim to show one moment. */
+  /** Whether it is complete, and has several groups that must show one moment. */
   boolean hasCut() {
-    return saved != null && saved.isPointInTime() && groups.size() > 1;
+    return hasCut;
   }
 
   /** When the last run began. */
