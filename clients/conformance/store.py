@@ -73,6 +73,35 @@ class Store:
         rest = keys[limit] + b"\0" * backwards if len(keys) > limit else b""
         return struct.pack(">QBI", self.indexes[group], options, len(rows)) + b"".join(rows) + string(rest)
 
+    def atomic_page(self, group, options, limit, bounds, continuation, restarts):
+        """The payload of an atomic scan's PAGE: the keys of each group in turn, then the changes since its first page."""
+        assert not options & 1, "an atomic scan goes backwards"
+        prefix, low, high = bounds
+        groups = sorted(set(self.placement.groups))
+        named, since = struct.unpack(">QQ", continuation[:16]) if continuation else (group, len(self.history))
+        assert named == group, "the request goes to another group than its continuation names"
+        after = continuation[16:]
+        if restarts:
+            group, since, after = groups[0], len(self.history), b""
+
+        def wanted(key):
+            return key.startswith(prefix) and low <= key and (not high or key < high)
+
+        keys = sorted(k for k in self.items if wanted(k) and k > after and self.placement.group_of(k) == group)
+        if len(keys) > limit:
+            keys = keys[:limit]
+            rest = struct.pack(">QQ", group, since) + (keys[-1] if keys else after)
+        elif group != groups[-1]:
+            rest = struct.pack(">QQ", groups[groups.index(group) + 1], since)
+        else:
+            keys, rest = keys + [change.key for change in self.history[since:] if wanted(change.key)], b""
+        rows = b""
+        for key in keys:
+            item = self.items.get(key)
+            fields = item_fields(item) if item else bytes(20)
+            rows += string(key) + (fields if options & 2 else b"") + struct.pack(">q", -1 if item else -2)
+        return struct.pack(">QBI", 0, options | 16 | 8 * restarts, len(keys)) + rows + string(rest)
+
 
 class Transaction:
     """Works on a copy of the items, because a later clause may abort it."""

@@ -172,6 +172,21 @@ func TestManyWritesAtOnceAndAScanOfThem(t *testing.T) {
 	if scanner.Err() != nil || !reflect.DeepEqual(found, keys) {
 		t.Errorf("the scan has %d keys, and is not the %d that were written: %v", len(found), len(keys), scanner.Err())
 	}
+	found = nil
+	for _, item := range must(client.ScanAtomic(background, Scan{Prefix: prefix, Backwards: true})) {
+		found = append(found, item.Key)
+	}
+	if !reflect.DeepEqual(found, keys) {
+		t.Errorf("the atomic scan has %d keys, and is not the %d that were written", len(found), len(keys))
+	}
+	_, withoutPrefix := client.DeletePrefix(background, "")
+	_, withoutEnd := client.DeleteRange(background, prefix, "")
+	if !errors.Is(withoutPrefix, ErrInvalid) || !errors.Is(withoutEnd, ErrInvalid) {
+		t.Errorf("deletions with an empty argument gave %v and %v", withoutPrefix, withoutEnd)
+	}
+	if count := must(client.DeletePrefix(background, prefix)); count != len(keys) {
+		t.Errorf("%d of %d keys were deleted", count, len(keys))
+	}
 }
 
 func TestANodeTellsOfItself(t *testing.T) {

@@ -12,6 +12,7 @@ const { UnknownOutcomeError } = require('./errors');
 const { QuorumKeyspace } = require('./keyspace');
 const { beginLease } = require('./lease');
 const { WATCH_TICKET, acquireLock } = require('./lock');
+const { deleteAll, scanAtomic } = require('./ranges');
 const { ERA, FENCED, UNFENCED } = require('./renewals');
 const { scanOf, pageRequest, mergedScan } = require('./scan');
 const { Transaction, transactionRequest, within } = require('./transaction');
@@ -117,6 +118,14 @@ class ApexClient {
     return this.#submit(requests.del(check.key(key)), options);
   }
 
+  async deletePrefix(prefix, options) {
+    return deleteAll(this, { prefix: check.key(prefix) }, options);
+  }
+
+  async deleteRange(from, to, options) {
+    return deleteAll(this, { from: check.key(from), to: check.key(to) }, options);
+  }
+
   async compareAndSet(key, expected, value, options) {
     this.#requireCapacity(value);
     if (this.#isFenced) {
@@ -205,6 +214,12 @@ class ApexClient {
 
   async *keys(given, options) {
     for await (const { keyText } of this.scan({ ...scanOf(given), keysOnly: true }, options)) yield keyText;
+  }
+
+  async scanAtomic(given, options) {
+    const scan = scanOf(given);
+    const [firstGroup] = await this.groups(scan, options);
+    return scanAtomic(scan, firstGroup, (request) => this.#submit(request, options));
   }
 
   async groups(scan, options) {

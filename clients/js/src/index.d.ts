@@ -97,6 +97,18 @@ export class ApexClient {
   delete(key: Bytes, options?: RequestOptions): Promise<boolean>;
 
   /**
+   * Removes the keys that begin with a prefix, which must not be empty. It resolves to how many this call removed.
+   *
+   * Every key that exists throughout the call is removed, with its watch event. The deletion is not atomic, and a key
+   * that is written meanwhile may stay. After an UnknownOutcomeError only some keys may be removed; call it again to
+   * remove the rest.
+   */
+  deletePrefix(prefix: Bytes, options?: RequestOptions): Promise<number>;
+
+  /** Like deletePrefix, for the keys that are at least `from`, and below `to`. Neither may be empty. */
+  deleteRange(from: Bytes, to: Bytes, options?: RequestOptions): Promise<number>;
+
+  /**
    * Sets a key if it holds what is expected; false if it does not.
    *
    * @param expected a value; or a number, the version that getItem has told; or null if the key must be absent
@@ -161,6 +173,13 @@ export class ApexClient {
 
   /** Like scan, but only the keys, as text. For keys that are not UTF-8, scan with keysOnly. */
   keys(scan?: Scan | Bytes, options?: RequestOptions): AsyncGenerator<string, void>;
+
+  /**
+   * The keys of a scan in all groups, as they were at one moment during this call. It reads the whole range into
+   * memory, even with a limit. A key that expires during the call may be included. It is rejected with FailedError if
+   * writers outpace it, or while the cluster is held at level 4.
+   */
+  scanAtomic(scan?: Scan | Bytes, options?: RequestOptions): Promise<KeyValue[]>;
 
   /** The groups that may have keys of a scan, for scanPage. */
   groups(scan?: Scan | Bytes, options?: RequestOptions): Promise<number[]>;

@@ -100,4 +100,4 @@ async function* mergedScan(scan, groups, askForPage) {
   }
 }
 
-module.exports = { KeyValue, scanOf, pageRequest, mergedScan };
+module.exports = { KeyValue, versionedItem, scanOf, pageRequest, mergedScan };

@@ -48,6 +48,19 @@ async function all(iterable) {
 }
 
 describe('with a real cluster', { skip: servers === undefined && 'APEX_SERVERS names none', concurrency: true }, () => {
+  it('reads a prefix at one moment, and deletes it', async (t) => {
+    const client = connect(t);
+    const prefix = freshKey();
+    const keys = Array.from({ length: 700 }, (_, n) => `${prefix}:${1000 + n}`);
+    await Promise.all(keys.map((key) => client.put(key, key)));
+    const values = (await client.scanAtomic(prefix)).map(({ text }) => text);
+    assert.deepEqual(values, keys);
+    await assert.rejects(client.deletePrefix(''), RangeError);
+    await assert.rejects(client.deleteRange(prefix), TypeError);
+    assert.equal(await client.deletePrefix(prefix), 700);
+    assert.deepEqual(await client.scanAtomic(prefix), []);
+  });
+
   it('runs the examples of the README', async () => {
     const root = path.join(__dirname, '..');
     const readme = fs.readFileSync(path.join(root, 'README.md'), 'utf8');

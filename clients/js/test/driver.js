@@ -41,7 +41,7 @@ const CLAUSES = {
 };
 
 async function scanned(source, words) {
-  const { prefix = '', from = '', to = '', limit = Infinity, backwards, keys } = optionsOf(words);
+  const { prefix = '', from = '', to = '', limit = Infinity, backwards, keys, atomic } = optionsOf(words);
   const scan = {
     prefix: decode(prefix),
     from: decode(from),
@@ -51,7 +51,8 @@ async function scanned(source, words) {
     keysOnly: keys,
   };
   let line = 'KEYS';
-  for await (const item of source.scan(scan)) line += ` ${encode(item.key)}${keys ? '' : `=${encode(item.value)}`}`;
+  const items = atomic ? await source.scanAtomic(scan) : source.scan(scan);
+  for await (const item of items) line += ` ${encode(item.key)}${keys ? '' : `=${encode(item.value)}`}`;
   return line;
 }
 
@@ -66,6 +67,8 @@ const CALLS = {
     compared(await client.compareAndSet(decode(key), Number(version), decode(text))),
   CAD: async (key, old) => compared(await client.compareAndDelete(decode(key), decode(old))),
   CAD_VERSION: async (key, version) => compared(await client.compareAndDelete(decode(key), Number(version))),
+  DEL_PREFIX: async (prefix) => `NUMBER ${await client.deletePrefix(decode(prefix))}`,
+  DEL_RANGE: async (from, to) => `NUMBER ${await client.deleteRange(decode(from), decode(to))}`,
   INCR: async (key, delta) => `NUMBER ${await client.increment(decode(key), BigInt(delta))}`,
   APPEND: async (key, text) => `NUMBER ${await client.append(decode(key), decode(text))}`,
   GETSET: async (key, text) => value(await client.getAndSet(decode(key), decode(text))),

@@ -55,6 +55,12 @@ class Driver:
     def cad_version(self, key, version):
         return compared(self.client.compare_and_delete_version(key, int(version)))
 
+    def del_prefix(self, prefix):
+        return "NUMBER %d" % self.client.delete_prefix(prefix)
+
+    def del_range(self, low, high):
+        return "NUMBER %d" % self.client.delete_range(low, high)
+
     def incr(self, key, delta):
         return "NUMBER %d" % self.client.increment(key, int(delta))
 
@@ -101,6 +107,9 @@ class Driver:
         prefix = given.get("prefix", b"")
         which = {"from_": given.get("from", b""), "to": given.get("to", b""), "backwards": "backwards" in given}
         which["limit"] = int(given["limit"]) if "limit" in given else None
+        if "atomic" in given:
+            items = source.scan_atomic(prefix, keys_only="keys" in given, **which)
+            return " ".join(["KEYS", *(word(i.key) + ("" if "keys" in given else "=" + word(i.value)) for i in items)])
         if "keys" in given:
             return " ".join(["KEYS", *map(word, source.keys(prefix, **which))])
         return " ".join(["KEYS", *(word(i.key) + "=" + word(i.value) for i in source.scan(prefix, **which))])

@@ -89,6 +89,16 @@ class CountingTest(unittest.TestCase):
         self.assertEqual(tuple(range(1, len(numbers) + 1)), numbers)
         self.assertEqual(sorted(set(tokens)), list(tokens))
 
+    def test_a_prefix_is_read_at_one_moment_and_deleted(self):
+        keys = ["%s:%04d" % (self.name, n) for n in range(700)]
+        for put in [self.client.put_async(key, key) for key in keys]:
+            put.result()
+        self.assertEqual(keys, [item.text for item in self.client.scan_atomic(self.name)])
+        self.assertRaises(ValueError, self.client.delete_prefix, "")
+        self.assertRaises(ValueError, self.client.delete_range, keys[0], "")
+        self.assertEqual(700, self.client.delete_prefix(self.name))
+        self.assertEqual([], self.client.scan_atomic(self.name))
+
     def test_a_watch_sees_each_change_once_and_in_order(self):
         keys = ["%s:%d" % (self.name, n) for n in range(6)]  # in several groups, if the cluster has them
 

@@ -1,5 +1,7 @@
 //! Scans: docs/guides/scan.md tells what they see.
 
+mod ranges;
+
 use crate::error::require;
 use crate::request::{check_bound, check_positive, Request, Target};
 use crate::wire::{self, Command, Fields, Payload};
@@ -112,6 +114,13 @@ pub struct KeyValue {
 }
 
 impl KeyValue {
+    fn read(fields: &mut Fields, options: u8) -> Option<KeyValue> {
+        let key = fields.string()?.to_vec();
+        let Item { value, version, created } =
+            if options & VALUES == 0 { Item::default() } else { Item::read(fields)? };
+        Some(KeyValue { key, value, version, created })
+    }
+
     /// The key as text. Bytes that are not UTF-8 are replaced.
     pub fn key_text(&self) -> Cow<'_, str> {
         String::from_utf8_lossy(&self.key)
@@ -138,13 +147,7 @@ impl Page {
     fn read(fields: &mut Fields, options: u8) -> Option<Page> {
         let index = fields.u64()?;
         fields.u8().filter(|&echoed| echoed == options)?;
-        let items = (0..fields.u32()?).map(|_| {
-            let key = fields.string()?.to_vec();
-            let Item { value, version, created } =
-                if options & VALUES == 0 { Item::default() } else { Item::read(fields)? };
-            Some(KeyValue { key, value, version, created })
-        });
-        let items = items.collect::<Option<_>>()?;
+        let items = (0..fields.u32()?).map(|_| KeyValue::read(fields, options)).collect::<Option<_>>()?;
         Some(Page { items, index, rest: Some(fields.string()?.to_vec()).filter(|rest| !rest.is_empty()) })
     }
 }

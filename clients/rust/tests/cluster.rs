@@ -159,6 +159,11 @@ fn a_scan_merges_the_pages_of_all_groups() -> Result<()> {
         let below = Scan::prefix(name).to(&keys[1000]).backwards().limit(700);
         let backwards: Vec<_> = client.keys(below)?.collect::<Result<_>>()?;
         assert!(backwards.iter().eq(keys[300..1000].iter().rev()));
+        assert!(client.scan_atomic(name)?.iter().map(|item| &item.value).eq(&keys));
+        assert!(matches!(client.delete_prefix(""), Err(Error::Invalid(_))));
+        assert!(matches!(client.delete_range(name, ""), Err(Error::Invalid(_))));
+        assert_eq!(client.delete_prefix(name)?, keys.len());
+        assert_eq!(client.scan_atomic(name)?, []);
         Ok(())
     })
 }

@@ -93,6 +93,12 @@ func (d *driver) call(text string) (string, error) {
 		return compared(c.CompareAndDelete(ctx, w[1], w[2]))
 	case "CAD_VERSION":
 		return compared(c.CompareAndDeleteVersion(ctx, w[1], unsigned(w[2])))
+	case "DEL_PREFIX":
+		count, err := c.DeletePrefix(ctx, w[1])
+		return line("NUMBER", count), err
+	case "DEL_RANGE":
+		count, err := c.DeleteRange(ctx, w[1], w[2])
+		return line("NUMBER", count), err
 	case "INCR":
 		sum, err := c.Increment(ctx, w[1], signed(w[2]))
 		return line("NUMBER", sum), err
@@ -206,15 +212,29 @@ func (d *driver) transact(clauses []string) (string, error) {
 }
 
 func (d *driver) scan(o map[string]string) (string, error) {
-	return scanned(d.client.Scan, d.client.Keys, o)
+	if !has(o, "atomic") {
+		return scanned(d.client.Scan, d.client.Keys, o)
+	}
+	scan := scanOf(o)
+	scan.KeysOnly = has(o, "keys")
+	items, err := d.client.ScanAtomic(ctx, scan)
+	said := "KEYS"
+	for _, item := range items {
+		said += " " + word(item.Key) + either(scan.KeysOnly, "", "="+word(item.Value))
+	}
+	return said, err
 }
 
-func scanned(withValues, keysOnly func(context.Context, apexkv.Scan) *apexkv.Scanner, o map[string]string) (string, error) {
+func scanOf(o map[string]string) apexkv.Scan {
 	scan := apexkv.Scan{Prefix: o["prefix"], From: o["from"], To: o["to"], Backwards: has(o, "backwards")}
 	if has(o, "limit") {
 		scan.Limit = int(signed(o["limit"]))
 	}
-	said, keys := "KEYS", either(has(o, "keys"), keysOnly, withValues)(ctx, scan)
+	return scan
+}
+
+func scanned(withValues, keysOnly func(context.Context, apexkv.Scan) *apexkv.Scanner, o map[string]string) (string, error) {
+	said, keys := "KEYS", either(has(o, "keys"), keysOnly, withValues)(ctx, scanOf(o))
 	for keys.Next() {
 		said += " " + word(keys.Item().Key) + either(has(o, "keys"), "", "="+word(keys.Item().Value))
 	}

@@ -11,7 +11,7 @@ import time
 from concurrent.futures import Future
 from typing import Any, AnyStr, Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence, TypeVar, Union
 
-from . import arguments, lock, loopback, scan, transaction, watch, wire
+from . import arguments, lock, loopback, ranges, scan, transaction, watch, wire
 from .arguments import Text
 from .era import Era
 from .keyspace import QuorumKeyspace
@@ -199,6 +199,20 @@ class ApexClient:
         """See :meth:`delete`."""
         return self._changes(Transaction().delete(key)) if self._fences else self._write(wire.DEL, key, b"")
 
+    def delete_prefix(self, prefix: Text) -> int:
+        """Removes the keys that begin with a prefix, which must not be empty. Returns how many this call removed.
+
+        Every key that exists throughout the call is removed, with its watch event. The deletion is not atomic, and a
+        key that is written meanwhile may stay.
+
+        :raises UnknownOutcomeError: if only some keys may be removed; call it again to remove the rest
+        """
+        return ranges.delete(self, Scan(arguments.key(prefix), keys_only=True))
+
+    def delete_range(self, from_: Text, to: Text) -> int:
+        """As :meth:`delete_prefix`, for the keys that are at least ``from_`` and below ``to``. Neither may be empty."""
+        return ranges.delete(self, Scan(from_=arguments.key(from_), to=arguments.key(to), keys_only=True))
+
     def compare_and_set(self, key: Text, expected: Optional[Text], value: Text) -> bool:
         """Sets a key if it holds ``expected``, or if it is absent and ``expected`` is None; False if not."""
         return self._wait(self.compare_and_set_async, key, expected, value)
@@ -298,6 +312,25 @@ class ApexClient:
         """As :meth:`scan`, but only the keys, of the same type as the prefix. The prefix may be empty."""
         items = self._merged(Scan(prefix, from_, to, backwards, limit, keys_only=True))
         return (item.key_text if isinstance(prefix, str) else item.key for item in items)
+
+    def scan_atomic(
+        self,
+        prefix: Text = "",
+        *,
+        from_: Text = "",
+        to: Text = "",
+        backwards: bool = False,
+        limit: Optional[int] = None,
+        keys_only: bool = False,
+    ) -> List[KeyValue]:
+        """As :meth:`scan`, but the keys of all groups as they were at one moment during this call.
+
+        It reads the whole range into memory, even with a limit. A key that expires during the call may be included.
+
+        :raises FailedError: also if writers outpace the scan, or while the cluster is held at level 4
+        """
+        request = Scan(prefix, from_, to, backwards, limit, keys_only)
+        return ranges.scan_atomic(request, self.groups(request)[0], lambda call: self._wait(self._submit, call))
 
     def groups(self, request: Scan) -> List[int]:
         """The groups that may have keys of a scan, for :meth:`scan_page`."""

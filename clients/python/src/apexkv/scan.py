@@ -88,12 +88,13 @@ def parts_of(group: int, scan: Scan) -> bytes:
 def page_of(answer: wire.Answer) -> Page:
     reader = wire.Reader(answer.payload)
     index, options, count = reader.fields("QBI")
-    items = []
-    for _ in range(count):
-        key = reader.string()
-        version, created = reader.fields("QQ") if options & VALUES else (0, 0)
-        items.append(KeyValue(key, reader.string() if options & VALUES else b"", version, created))
-    return Page(items, index, reader.string())
+    return Page([item_of(reader, options) for _ in range(count)], index, reader.string())
+
+
+def item_of(reader: wire.Reader, options: int) -> KeyValue:
+    key = reader.string()
+    version, created = reader.fields("QQ") if options & VALUES else (0, 0)
+    return KeyValue(key, reader.string() if options & VALUES else b"", version, created)
 
 
 def merged(

@@ -73,6 +73,8 @@ impl Driver {
             }
             ["CAD", key, expected] => matched(client.compare_and_delete(bytes(key), bytes(expected))?),
             ["CAD_VERSION", key, version] => matched(client.compare_and_delete_version(bytes(key), number(version))?),
+            ["DEL_PREFIX", prefix] => format!("NUMBER {}", client.delete_prefix(bytes(prefix))?),
+            ["DEL_RANGE", from, to] => format!("NUMBER {}", client.delete_range(bytes(from), bytes(to))?),
             ["INCR", key, delta] => format!("NUMBER {}", client.increment(bytes(key), number(delta))?),
             ["APPEND", key, value] => format!("NUMBER {}", client.append(bytes(key), bytes(value))?),
             ["GETSET", key, new] => value(client.get_and_set(bytes(key), bytes(new))?.map(|item| item.value)),
@@ -85,6 +87,16 @@ impl Driver {
                 Some(left) => format!("NUMBER {}", left.as_millis()),
             },
             ["TXN", ref clauses @ ..] => words::results(&client.transact(&words::transaction(clauses))?),
+            ["SCAN", "atomic", "keys", ref options @ ..] => {
+                let items = client.scan_atomic(words::scan(options).keys_only())?;
+                items.iter().fold("KEYS".into(), |line, item| format!("{line} {}", encoded(&item.key)))
+            }
+            ["SCAN", "atomic", ref options @ ..] => {
+                let items = client.scan_atomic(words::scan(options))?;
+                let pair =
+                    |line, item: &apexkv::KeyValue| format!("{line} {}={}", encoded(&item.key), encoded(&item.value));
+                items.iter().fold("KEYS".into(), pair)
+            }
             ["SCAN", ref options @ ..] if options.contains(&"keys") => {
                 let keys = client.keys(words::scan(options))?.map(|key| Ok(format!(" {}", encoded(&key?))));
                 format!("KEYS{}", keys.collect::<Result<String>>()?)

@@ -12,6 +12,7 @@ import io.apexkv.client.core.MergedScan;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
+import io.apexkv.client.core.RangeDeletion;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
@@ -258,6 +259,31 @@ public abstract class AbstractApexClient implements ApexClient {
   @Override
   public CompletableFuture<Boolean> deleteAsync(String key) {
     return deleteAsync(key.getBytes(UTF_8));
+  }
+
+  @Override
+  public long deletePrefix(byte[] prefix) {
+    return run(RangeDeletion.ofPrefix(prefix));
+  }
+
+  @Override
+  public long deleteRange(byte[] from, byte[] to) {
+    return run(RangeDeletion.ofRange(from, to));
+  }
+
+  private long run(RangeDeletion deletion) {
+    try {
+      Outcome end =
+          deletion.run(request -> await(ask(request, Function.identity()), request.isWrite()));
+      if (!(end instanceof Outcome.Done)) {
+        throw misfit(end);
+      }
+      return deletion.count();
+    } catch (ApexException failed) {
+      throw deletion.count() == 0
+          ? failed
+          : new UnknownOutcomeException(deletion.partly(failed.getMessage()));
+    }
   }
 
   @Override

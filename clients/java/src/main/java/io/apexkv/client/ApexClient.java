@@ -144,6 +144,37 @@ public interface ApexClient extends AutoCloseable {
   CompletableFuture<Boolean> deleteAsync(String key);
 
   /**
+   * Removes the keys that begin with a prefix. Every key that exists throughout the call is
+   * removed, with its watch event. The deletion is not atomic, and a key that is written meanwhile
+   * may stay.
+   *
+   * @return how many keys this call removed
+   * @throws IllegalArgumentException if the prefix is empty
+   * @throws UnknownOutcomeException if only some keys may be removed; call it again for the rest
+   */
+  default long deletePrefix(byte[] prefix) {
+    throw notDelegated("deletePrefix");
+  }
+
+  /** See {@link #deletePrefix(byte[])}. */
+  default long deletePrefix(String prefix) {
+    return deletePrefix(prefix.getBytes(UTF_8));
+  }
+
+  /**
+   * Like {@link #deletePrefix(byte[])}, for the keys that are at least {@code from}, and below
+   * {@code to}. Neither may be empty.
+   */
+  default long deleteRange(byte[] from, byte[] to) {
+    throw notDelegated("deleteRange");
+  }
+
+  /** See {@link #deleteRange(byte[], byte[])}. */
+  default long deleteRange(String from, String to) {
+    return deleteRange(from.getBytes(UTF_8), to.getBytes(UTF_8));
+  }
+
+  /**
    * Sets a key to a value if it holds what is expected; false if it does not.
    *
    * @param expected null if the key must be absent

@@ -132,6 +132,8 @@ public final class DialogueDriver {
           compared(client.compareAndSet(key, parseLong(words[2]), text(words[3])));
       case "CAD" -> compared(client.compareAndDelete(key, text(words[2])));
       case "CAD_VERSION" -> compared(client.compareAndDelete(key, parseLong(words[2])));
+      case "DEL_PREFIX" -> "NUMBER " + client.deletePrefix(key);
+      case "DEL_RANGE" -> "NUMBER " + client.deleteRange(key, text(words[2]));
       case "INCR" -> "NUMBER " + client.increment(key, parseLong(words[2]));
       case "APPEND" -> "NUMBER " + client.append(key, text(words[2]));
       case "GETSET" -> value(client.getAndSet(bytes(words[1]), bytes(words[2])));

@@ -213,7 +213,7 @@ public final class Authorizer {
 
   private @Nullable String ofScan(int keyspace, int parts) {
     String problem = range.parse(frame, parts, end - parts);
-    return problem != null || permissions.hasRange(keyspace, range)
+    return problem != null || permissions.hasRange(Permission.READ, keyspace, range)
         ? problem
         : Permissions.denial(Permission.READ, "all keys of this scan; give it one of its prefixes");
   }

@@ -95,8 +95,8 @@ public final class Permissions {
     return false;
   }
 
-  /** Whether a single grant allows reading all keys of a range. */
-  public boolean hasRange(int keyspace, ScanRange range) {
+  /** Whether a single grant gives a permission on all keys of a range. */
+  public boolean hasRange(Permission permission, int keyspace, ScanRange range) {
     for (int i = 0; i < lowers.length; i++) {
       ByteBuffer lower = lowers[i];
       ByteBuffer upper = uppers[i];
@@ -108,7 +108,7 @@ public final class Permissions {
                   && Bytes.compare(
                           range.upper(), 0, range.upperLength(), upper, 0, upper.capacity())
                       <= 0);
-      if (gives(i, Permission.READ, keyspace) && beginsWithin && endsWithin) {
+      if (gives(i, permission, keyspace) && beginsWithin && endsWithin) {
         checkEnd(i, range.upper(), 0, range.upperLength());
         return true;
       }

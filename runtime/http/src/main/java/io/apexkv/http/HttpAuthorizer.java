@@ -134,8 +134,19 @@ final class HttpAuthorizer {
     int keyspace = keyspace();
     requireWithCurrentUsers(
         granted ->
-            granted.isUnlimited() || granted.hasRange(keyspace, ScanRange.of(prefix, from, to)),
+            granted.isUnlimited()
+                || granted.hasRange(Permission.READ, keyspace, ScanRange.of(prefix, from, to)),
         Permissions.denial(Permission.READ, "all keys of this list; give it one of its prefixes"));
+  }
+
+  /** Authorizes a range deletion. Like a library's, it needs to read and to write. */
+  void requireDeletion(ScanRange range) throws HttpRefusal {
+    requireWithCurrentUsers(
+        granted ->
+            granted.isUnlimited()
+                || (granted.hasRange(Permission.READ, Grant.DEFAULT_KEYSPACE, range)
+                    && granted.hasRange(Permission.WRITE, Grant.DEFAULT_KEYSPACE, range)),
+        Permissions.denial(Permission.WRITE, "all keys of this range, which it must also read"));
   }
 
   /** Authorizes a watch. */

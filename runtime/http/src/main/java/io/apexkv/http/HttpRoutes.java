@@ -25,6 +25,8 @@ final class HttpRoutes {
   /** These wait for other nodes, and must not hold up the reports. */
   private final Quota polls = new Quota(4, "updates of dashboards");
 
+  private final Quota deletions = new Quota(4, "range deletions");
+
   private final BrowserGuard guard;
   private final KeyClients clients;
   private final KeyEndpoint keys;
@@ -65,6 +67,9 @@ final class HttpRoutes {
       }
       if (forKey) {
         kept(keys::answer).answer(call);
+      } else if (call.path().equals(ListEndpoint.PATH) && call.method().equals("DELETE")) {
+        kept(within(deletions, _ -> new RangeDeletionEndpoint(clients, call).answer()))
+            .answer(call);
       } else {
         answerOther(call);
       }
@@ -93,7 +98,8 @@ final class HttpRoutes {
   private void answerOther(HttpCall call) throws IOException, HttpRefusal {
     Page page = page(call.path());
     if (!call.isRead()) {
-      throw call.wrongMethod("GET, HEAD");
+      throw call.wrongMethod(
+          call.path().equals(ListEndpoint.PATH) ? "GET, HEAD, DELETE" : "GET, HEAD");
     }
     page.answer(call);
   }

@@ -166,6 +166,6 @@ class ListEndpointTest {
       node.ask("GET /v1/kv?" + query).assertRefused(400, "MALFORMED");
     }
     node.ask("GET /v1/kv?prefix=" + "k".repeat(4097)).assertRefused(414, "TOO_LARGE");
-    node.ask("DELETE /v1/kv?prefix=").assertRefused(405, "UNSUPPORTED");
+    node.ask("PUT /v1/kv?prefix=").assertRefused(405, "UNSUPPORTED");
   }
 }

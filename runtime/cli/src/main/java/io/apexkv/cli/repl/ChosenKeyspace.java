@@ -52,6 +52,7 @@ record ChosenKeyspace(String name) {
     return switch (statement) {
       case Statement.Operation each -> isPlain(each) ? null : each.verb();
       case Statement.Transact each -> each.verb();
+      case Statement.DeleteAll each -> each.verb();
       case Statement.Follow _ -> Verb.WATCH;
       default -> null;
     };

@@ -9,11 +9,13 @@ import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.RangeDeletion;
 import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.client.core.WatchRequest;
 import io.apexkv.console.shell.Printable;
 import io.apexkv.console.text.Amounts;
+import io.apexkv.console.text.Facts;
 import io.apexkv.console.text.Screen;
 import io.apexkv.console.text.Style;
 import io.apexkv.kernel.base.Nullable;
@@ -110,6 +112,7 @@ final class Interpreter {
       case Statement.Operation operation -> operation(operation);
       case Statement.Transact transact -> transact(transact);
       case Statement.Listing listing -> new ScanRun(target, screen, form, listing, keyspace).run();
+      case Statement.DeleteAll(Verb verb, RangeDeletion deletion) -> deleteAll(verb, deletion);
       case Statement.Follow follow -> new WatchPrinter(screen, form).run(follow, target);
       case Statement.Use(ChosenKeyspace chosen) -> {
         use(chosen); // even a wrong one: what follows is not meant for the one before
@@ -158,6 +161,24 @@ final class Interpreter {
       answer(outcome, text, took);
     } else {
       raw(outcome, text);
+    }
+    return text.result();
+  }
+
+  private Result deleteAll(Verb verb, RangeDeletion deletion) {
+    long began = System.nanoTime();
+    Outcome outcome = deletion.run(target::ask);
+    long took = System.nanoTime() - began;
+    OutcomeText text = OutcomeText.of(outcome, true, screen.terminal());
+    if (form == Form.JSON) {
+      Facts details = OutcomeText.details(outcome).add("deleted", deletion.count());
+      screen.say(text.json(OutcomeText.command(verb), details, took));
+    } else if (text.result() == Result.FINE) {
+      say(Long.toString(deletion.count()), text.style(), took);
+    } else if (form == Form.RAW) {
+      raw(outcome, text);
+    } else {
+      answer(outcome, text, took);
     }
     return text.result();
   }

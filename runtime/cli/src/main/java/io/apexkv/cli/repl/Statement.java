@@ -3,6 +3,7 @@ package io.apexkv.cli.repl;
 import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.HistoryKeyspace;
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.RangeDeletion;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
@@ -51,6 +52,9 @@ sealed interface Statement {
 
   /** SCAN or KEYS. */
   record Listing(Verb verb, Scan scan, boolean isAtomic) implements Statement {}
+
+  /** DELPREFIX or DELRANGE; it may run once. */
+  record DeleteAll(Verb verb, RangeDeletion deletion) implements Statement {}
 
   /** A watch, which ends after {@code count} changes. */
   record Follow(WatchRequest request, long count) implements Statement {}
@@ -147,6 +151,9 @@ sealed interface Statement {
         byte[] key = next(verb, words).bytes();
         yield new Operation(verb, key, ClientRequest.delete(key));
       }
+      case DELPREFIX -> new DeleteAll(verb, RangeDeletion.ofPrefix(bound(verb, words)));
+      case DELRANGE ->
+          new DeleteAll(verb, RangeDeletion.ofRange(bound(verb, words), bound(verb, words)));
       case CAS -> {
         Word keyWord = next(verb, words);
         byte[] key = keyWord.bytes();
@@ -175,6 +182,15 @@ sealed interface Statement {
       case HELP -> help(words.next());
       case EXIT -> new Exit();
     };
+  }
+
+  /** A mistaken option, such as SCAN's --from, must not become a bound of a deletion. */
+  private static byte[] bound(Verb verb, CommandWords words) throws BadLine {
+    Word word = next(verb, words);
+    if (!word.quoted() && word.text().startsWith("--")) {
+      throw new BadLine(verb + " has no options. Expected: " + verb.synopsis + ".");
+    }
+    return ScanWords.prefix(word);
   }
 
   private static Transact transact(Verb verb, CommandWords words) throws BadLine {

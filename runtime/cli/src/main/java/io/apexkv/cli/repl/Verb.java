@@ -33,6 +33,18 @@ enum Verb {
       "DEL greeting",
       1,
       "DELETE REMOVE RM UNLINK"),
+  DELPREFIX(
+      "DELPREFIX prefix",
+      "deletes the keys with a prefix, but not atomically, and prints how many it deleted",
+      "DELPREFIX session:",
+      1,
+      "FLUSHDB FLUSHALL"),
+  DELRANGE(
+      "DELRANGE from to",
+      "the same for the keys from the first bound, up to but without the second",
+      "DELRANGE log:2025 log:2026",
+      2,
+      ""),
   CAS(
       "CAS key expected new",
       "replaces the expected value; --absent: creates a key; --version 7: replaces this version",

@@ -14,6 +14,7 @@ import io.apexkv.server.node.RunningNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,17 @@ class ExamplesTest {
   @Test
   void transactions() throws Exception {
     assertPageIsTrue("transactions.md", "Transfer.java");
+  }
+
+  @Test
+  void aRangeIsDeletedOnlyIfItIsFullyNamed() {
+    List.of("a1", "a2", "b1", "b2", "c").forEach(key -> cli("PUT " + key + " v"));
+    for (String wrong : List.of("DELPREFIX", "DELPREFIX a*", "DELRANGE a", "DELPREFIX a b")) {
+      assertEquals(64, cli(wrong).exitCode(), wrong);
+    }
+    assertEquals("2\n", cli("DELPREFIX a").out());
+    assertTrue(cli("--json DELRANGE b2 c").out().contains("\"deleted\":1"));
+    assertEquals("b1\nc\n", cli("KEYS").out());
   }
 
   @Test
