@@ -3,7 +3,7 @@
 #
 #   clients/redis/caches.sh PORT
 #
-# A cluster with several partitions needs --redis-atomic partition.
+# A cluster with several partitions needs cross-partition transactions, or --redis-atomic partition.
 # It needs Java 25, and a Python with Django 4 or later, django-redis and redis-py. PYTHON names another one than
 # python3. It fetches Spring's jars with Maven.
 set -eu

@@ -57,6 +57,15 @@ public final class AnswerOrder {
     }
   }
 
+  /** Like {@link #add} for a receipt, which leaves at once. */
+  void addReceipt(Request to, int bytes) {
+    Connection connection = admission.connection(to.origin);
+    if (connection != null) {
+      connection.lastReceipt = to.answerNumber;
+      replies.add(connection.id, bytes);
+    }
+  }
+
   private void keep(Connection connection, Request to, int bytes) {
     ByteBuffer buffer = replies.buffer();
     int offset = replies.offset();

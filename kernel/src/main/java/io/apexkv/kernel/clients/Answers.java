@@ -40,6 +40,19 @@ public final class Answers {
     }
   }
 
+  /** A {@link ClientAnswer#RECEIPT}. It does not wait for earlier answers. */
+  public void receipt(Request to) {
+    if (begin(to, PAYLOAD)) {
+      ClientFrame.header(
+          buffer(), offset(), ClientAnswer.RECEIPT, ClientFrame.FLAG_FURTHER, node, 0, to.sequence);
+      if (to.forwarded()) {
+        forwarded.send(to.peer(), to.answerNumber, buffer(), offset(), PAYLOAD);
+      } else {
+        order.addReceipt(to, PAYLOAD);
+      }
+    }
+  }
+
   /** An answer that is one string of ASCII characters: ERROR, REDIRECT. */
   public void text(Request to, int answer, String text) {
     if (begin(to, PAYLOAD + 4 + text.length())) {

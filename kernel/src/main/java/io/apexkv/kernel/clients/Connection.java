@@ -57,6 +57,9 @@ public final class Connection {
   /** The number of requests so far that need answers in order; also their sequence counter. */
   public long orderedRequests;
 
+  /** The number of the ordered request that got the last receipt; -1 if none has. */
+  public long lastReceipt = -1;
+
   /** The number of the ordered answer that leaves next. */
   long nextAnswer = 1;
 

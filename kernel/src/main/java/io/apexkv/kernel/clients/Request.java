@@ -43,6 +43,9 @@ public final class Request {
   /** Of a GET: whether an old value is enough, so that it ignores intents. */
   public boolean allowsStale;
 
+  /** Whether it gets a {@link Answers#receipt} when it has its place in the leader's log. */
+  public boolean getsReceipt;
+
   /** Whether it is a cross-partition transaction. Only its steps wait for locked keys. */
   public boolean isCoordinated;
 
@@ -124,6 +127,7 @@ public final class Request {
     target.command = command;
     target.wantsLength = wantsLength;
     target.allowsStale = allowsStale;
+    target.getsReceipt = getsReceipt;
     target.isCoordinated = isCoordinated;
     target.bytes = bytes;
     target.startedNanos = startedNanos;

@@ -110,6 +110,10 @@ public final class KeyRequests implements CommandHandler {
 
   @Override
   public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    request.getsReceipt =
+        isPipelined(frame, offset)
+            && placement.partitions() > 1
+            && (!request.forwarded() || maps.allows(FeatureGate.PIPELINES));
     switch (request.command) {
       case ClientCommand.GET, ClientCommand.GET_ITEM -> read(request, frame, offset, length);
       case ClientCommand.PUT, ClientCommand.DEL, ClientCommand.CAS, ClientCommand.TXN ->
@@ -135,6 +139,10 @@ public final class KeyRequests implements CommandHandler {
     return true;
   }
 
+  private static boolean isPipelined(ByteBuffer frame, int offset) {
+    return ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_PIPELINED);
+  }
+
   private void read(Request request, ByteBuffer frame, int offset, int length) {
     request.allowsStale = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_STALE) != 0;
     request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
@@ -143,6 +151,9 @@ public final class KeyRequests implements CommandHandler {
       return;
     }
     long number = groupOf(request, request.command, frame);
+    if (isPipelined(frame, offset)) {
+      request.keyHash = Request.ALL_KEYS; // a retry must follow no later write of its connection
+    }
     if (!replicaReads.take(request, ClientFrame.flags(frame, offset), number, frame, operation)) {
       GroupService group = routes.get(number);
       if (routes.dispatch(request, group, true, frame, offset, length) == Route.HERE) {
@@ -176,7 +187,12 @@ public final class KeyRequests implements CommandHandler {
     if (code != ClientCommand.TXN) {
       proposal.set(EntryCodec.COMMAND, head, frame, offset + PAYLOAD, length - PAYLOAD);
       group.writes().add(request, proposal, growthOfOperation());
-    } else if (!answers.refuses(request, transaction.bound(group.state().engine(), false))) {
+      return;
+    }
+    if (isPipelined(frame, offset)) {
+      transaction.forbidOutgrowing();
+    }
+    if (!answers.refuses(request, transaction.bound(group.state().engine(), false))) {
       propose(head, 0, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth));
     }

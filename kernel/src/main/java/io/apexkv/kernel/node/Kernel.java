@@ -417,6 +417,11 @@ public final class Kernel implements Inputs {
   }
 
   @Override
+  public boolean hasReceipt(long connection) {
+    return frontend.intake.hasReceipt(connection);
+  }
+
+  @Override
   public long bootId() {
     return life.bootId();
   }

@@ -26,7 +26,7 @@ import java.util.Objects;
  *
  * <p>A deferred read sees a later state, which is linearizable because it was still unanswered.
  * Connection order is preserved: later reads queue behind it, and a later write is not applied
- * before it.
+ * before it. A read with a receipt has its place in the log, so no entry passes it.
  */
 final class FairReadScheduler {
 
@@ -52,6 +52,9 @@ final class FairReadScheduler {
 
   /** Bytes of the answers sent without deferral in this flush. */
   private int directBytes;
+
+  /** The number of deferred reads that have a receipt. */
+  private int receipts;
 
   /** Whether the store cannot start the scan that was just admitted. */
   private boolean isScanBlocked;
@@ -101,6 +104,7 @@ final class FairReadScheduler {
     boolean isCrowded = !knobs.allows(Knob.READ_BURST_BYTES, directBytes) || !isEmpty();
     if (isScanBlocked || (isCrowded && needsTurn(slot))) {
       queue(reads.request(slot).origin).addLast(slot);
+      receipts += reads.request(slot).getsReceipt ? 1 : 0;
       return 0;
     }
     int bytes = answers.answer(slot, applier);
@@ -143,7 +147,8 @@ final class FairReadScheduler {
    * PREPARE for GETs of its keys, which would fail on its intent.
    */
   boolean holdsUp(long index) {
-    return !isEmpty() && (followsOwnReads(index) || hasGetOf(locks.keysOfNextEntry()));
+    return !isEmpty()
+        && (receipts > 0 || followsOwnReads(index) || hasGetOf(locks.keysOfNextEntry()));
   }
 
   private boolean followsOwnReads(long index) {
@@ -256,6 +261,7 @@ final class FairReadScheduler {
         awaitedTicket = awaitedTicket == Engine.READY ? ticket : awaitedTicket;
         break;
       }
+      receipts -= reads.request((int) queue.first()).getsReceipt ? 1 : 0;
       bytes += answers.answer((int) queue.removeFirst(), applier);
     }
     return bytes;
@@ -264,6 +270,7 @@ final class FairReadScheduler {
   /** Returns all deferred reads to {@code waiting}, after leadership is lost. */
   void giveBack(WaitingReads waiting) {
     unblockAll();
+    receipts = 0;
     while (!isEmpty()) {
       LongQueue queue = Objects.requireNonNull(queues.remove(order.removeFirst()));
       while (!queue.isEmpty()) {
@@ -273,6 +280,8 @@ final class FairReadScheduler {
   }
 
   void audit() {
+    Check.that(
+        receipts >= 0 && (receipts == 0 || !isEmpty()), "only deferred reads hold up the log");
     Check.that(
         order.size() == queues.size(), "each queue of deferred reads has one turn", order.size());
     for (int i = blocked.first(); i >= 0; i = blocked.next(i)) {

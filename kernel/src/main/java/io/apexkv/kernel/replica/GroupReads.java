@@ -69,7 +69,8 @@ public final class GroupReads implements Applier.Reads {
 
   /**
    * Registers a read on the leader; the request is answered when its turn comes. It sees what its
-   * connection wrote before: also an entry that waits to be committed.
+   * connection wrote before, and every write before a receipt: also entries that wait to be
+   * committed.
    */
   public void add(Request request, ByteBuffer buffer, int keyOffset, int keyLength) {
     long tick = ticks.indexFor(request, applier.applied(), buffer, keyOffset, keyLength);
@@ -78,7 +79,17 @@ public final class GroupReads implements Applier.Reads {
       return;
     }
     int slot = keep(request, buffer, keyOffset, keyLength);
-    raft.registerRead(clock.nowNanos(), Math.max(tick, dependencies.indexFor(slot)), slot);
+    Request read = reads.request(slot);
+    read.getsReceipt = read.getsReceipt && readAnswers.isShort(slot, engine);
+    if (read.getsReceipt) {
+      writes.promise();
+      answers.receipt(read);
+    }
+    register(Math.max(tick, dependencies.indexFor(slot)), slot);
+  }
+
+  private void register(long index, int slot) {
+    raft.registerRead(clock.nowNanos(), Math.max(index, writes.promisedIndex()), slot);
   }
 
   /** Registers a step of a cross-partition read. Its VALIDATE confirms leadership for all steps. */
@@ -94,7 +105,7 @@ public final class GroupReads implements Applier.Reads {
     boolean drains = set.span != null && step.hold() != ReadStep.Hold.NONE && set.hasStale();
     long index = drains ? raft.view().lastIndex() : tickIndex;
     if (step.code() != ReadStep.COLLECT || !raft.leadsUpToDate()) {
-      raft.registerRead(clock.nowNanos(), index, slot);
+      register(index, slot);
     } else {
       waiting.add(Math.max(index, raft.view().commitIndex()), slot);
       raft.visitAgain();
@@ -193,7 +204,7 @@ public final class GroupReads implements Applier.Reads {
 
   /**
    * Settles all reads and writes in arrival order after leadership is lost. Reads had no effect, so
-   * they are retried elsewhere for clients that expect it.
+   * they are retried elsewhere for clients that expect it, unless a receipt has fixed their place.
    */
   void failAll(GroupWrites between, RequestRerouter rerouter) {
     readAnswers.revisionReads.refuseAll(applier);
@@ -214,7 +225,7 @@ public final class GroupReads implements Applier.Reads {
   }
 
   private void failRead(int slot, RequestRerouter rerouter) {
-    if (reads.request(slot).ordered()) {
+    if (reads.request(slot).ordered() && !reads.request(slot).getsReceipt) {
       rerouter.adopt(reads.request(slot), raft.view().group(), reads.frame(slot));
       reads.remove(slot);
     } else {

@@ -80,6 +80,10 @@ public final class GroupWrites implements Applier.Writes {
         if (proposal.kind() == EntryCodec.OPEN_SESSION) {
           newSessions.appended();
         }
+        if (request.getsReceipt) {
+          writes.promise();
+          answers.receipt(request);
+        }
         return true;
       }
       case MAJORITY_SHORT, NO_MEMORY ->

@@ -28,6 +28,22 @@ final class PendingWrites {
   /** By {@link Request#origin}: the index of the last one, as long as it waits. */
   private final LongLongMap lastOfOrigin = new LongLongMap(0);
 
+  /** At most the index of the last one, and 0 if none waits. */
+  private long promisedIndex;
+
+  /**
+   * Fixes the place of all writes so far, before a receipt is sent. Each later read waits for them,
+   * and each later write follows them in the log. So they take effect now, or never.
+   */
+  void promise() {
+    promisedIndex = isEmpty() ? 0 : lastIndex();
+  }
+
+  /** The index that every read must wait for. */
+  long promisedIndex() {
+    return promisedIndex;
+  }
+
   int size() {
     return queue.size() / FIELDS;
   }
@@ -92,6 +108,9 @@ final class PendingWrites {
     for (int i = 0; i < FIELDS; i++) {
       queue.removeFirst();
     }
+    if (isEmpty()) {
+      promisedIndex = 0; // after a lost leadership, the log may become shorter
+    }
   }
 
   private long lastIndex() {
@@ -111,6 +130,7 @@ final class PendingWrites {
         isEmpty() || (firstIndex() > log.appliedIndex() && lastIndex() <= log.lastIndex()),
         "a pending write has an unapplied entry",
         firstIndex());
+    Check.that(promisedIndex <= (isEmpty() ? 0 : lastIndex()), "only pending writes are promised");
     return growthBytes;
   }
 }

@@ -26,6 +26,8 @@ import java.nio.ByteBuffer;
 /** Executes {@link PendingReads} against a group's current state, and sends the answers. */
 final class ReadExecutor {
 
+  private static final int SHORT_VALUE_BYTES = 64 << 10;
+
   private final Limits limits;
   private final KernelClock clock;
   private final AtomicScans atomicScans;
@@ -72,6 +74,18 @@ final class ReadExecutor {
 
   private boolean mayWait(int slot, Engine engine) {
     return engine.mayWait(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
+  }
+
+  /** False for a GET of a long value, which may have to wait for its turn or be sent again. */
+  boolean isShort(int slot, Engine engine) {
+    ByteBuffer key = reads.key(slot);
+    int length = reads.keyLength(slot);
+    return !reads.request(slot).isGet()
+        || switch (engine.peek(reads.hash(slot), key, 0, length, value)) {
+          case ABSENT -> true;
+          case PRESENT -> value.fullLength() <= SHORT_VALUE_BYTES;
+          case UNKNOWN -> engine.maxValueBytes(key, 0, length) <= SHORT_VALUE_BYTES;
+        };
   }
 
   /** About how long the answer would be. A page or a transaction counts as the longest value. */

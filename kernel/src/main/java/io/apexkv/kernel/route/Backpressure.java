@@ -56,6 +56,12 @@ public final class Backpressure {
         && hasBufferSpace(connection);
   }
 
+  /** See {@link io.apexkv.kernel.Inputs#hasReceipt}. */
+  public boolean hasReceipt(long id) {
+    Connection connection = admission.connection(id);
+    return connection != null && connection.lastReceipt == connection.orderedRequests;
+  }
+
   private static boolean hasShortQueue(Connection connection) {
     return connection.heldRequests == 0 && connection.pendingRequests < connection.window;
   }

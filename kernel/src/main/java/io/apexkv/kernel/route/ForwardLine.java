@@ -38,6 +38,9 @@ final class ForwardLine {
   /** It has answered that it does not lead: nothing more goes there. */
   boolean refuses;
 
+  /** A request has timed out, and there was no answer and no new leader since. */
+  boolean hasTimedOut;
+
   /** It had no room for the answer to a read, which has to be sent again. */
   boolean hadNoRoom;
 

@@ -95,6 +95,11 @@ public final class Forwards implements RequestRerouter {
   Route add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
     ForwardLine line = line(group);
     follow(line);
+    if (request.getsReceipt && line.hasTimedOut && !isReachable(line)) {
+      // Its connection's requests to other groups would wait for each such timeout.
+      answers.error(request, "NO_LEADER: group " + group + " has had no leader for seconds");
+      return Route.ANSWERED;
+    }
     ForwardedRequest forward = begin(request, group, read, keep(request, frame, offset, length));
     boolean first = line.firstWaiting() == null;
     if (first && isReachable(line) && send(line, forward, frame, offset, length)) {
@@ -143,6 +148,11 @@ public final class Forwards implements RequestRerouter {
     if (forward == null || line(forward.group).leader != peer) {
       return;
     }
+    if (ClientFrame.command(frame, offset) == ClientAnswer.RECEIPT) {
+      release(forward); // sent again, it would lose its place
+      answers.receipt(forward.request);
+      return;
+    }
     underWay.remove(number);
     ForwardLine line = line(forward.group);
     ErrorWord error = forward.frame == KeptFrames.NONE ? null : error(frame, offset, length);
@@ -160,6 +170,7 @@ public final class Forwards implements RequestRerouter {
     admission.finish(forward.request);
     answers.frame(forward.request, frame, offset, length);
     forward.answered = true;
+    line.hasTimedOut = false;
     line.lateAnswerBytes = forward.hadNoRoom ? length : line.lateAnswerBytes;
     release(forward);
     dropAnswered(line);
@@ -279,6 +290,7 @@ public final class Forwards implements RequestRerouter {
       line.leader = leader;
       line.term = term;
       line.refuses = false;
+      line.hasTimedOut = false;
     }
   }
 
@@ -351,6 +363,7 @@ public final class Forwards implements RequestRerouter {
     ForwardedRequest first = line.first();
     while (first != null && first.request.startedNanos + patienceNanos <= clock.nowNanos()) {
       line.removeFirst();
+      line.hasTimedOut = true;
       underWay.remove(first.number);
       giveUp(first);
       recycle(first);

@@ -81,6 +81,9 @@ public final class TransactionEntry {
   /** Whether it is upkeep: it replaces items by ones that are no longer. */
   private boolean isUpkeep;
 
+  /** See {@link #forbidOutgrowing}. */
+  private boolean isUnbounded;
+
   public TransactionEntry(Limits limits) {
     maxValueBytes = limits.maxValueBytes();
   }
@@ -122,6 +125,7 @@ public final class TransactionEntry {
     clausesOffset = offset;
     clausesBytes = length;
     attachmentBytes = 0;
+    isUnbounded = false;
     String refusal = clauses.parse(frame, offset, length, maxValueBytes);
     if (refusal != null) {
       return refusal;
@@ -149,6 +153,18 @@ public final class TransactionEntry {
   /** Copies so many bytes that follow the parsed clauses into the entry too. */
   public void attach(int bytes) {
     attachmentBytes = bytes;
+  }
+
+  /**
+   * Lets the parsed transaction's value grow to the longest one, if it stores one value and returns
+   * at most one. The memory for that is the earlier entries', whose value it replaces.
+   */
+  public void forbidOutgrowing() {
+    ClauseKind first = clauses.kind(0);
+    isUnbounded =
+        (clauses.count() == 1 || (clauses.count() == 2 && first.isRead()))
+            && clauses.kind(clauses.count() - 1).stores()
+            && clauses.kind(clauses.count() - 1).keepsValue();
   }
 
   /** The most bytes that the results of the transaction may have, after {@link #bound}. */
@@ -218,21 +234,21 @@ public final class TransactionEntry {
     renewalBytes = renews ? LeaseKeys.workBytes(engine, value.lease(), value) : 0;
     long leastBytes = measure(false);
     for (int i = 0; i < clauses.count(); i++) {
-      if (bounds[i] > maxValueBytes) {
+      if (bounds[i] > maxValueBytes && !isUnbounded) {
         return "TOO_LARGE: a value has at most "
             + maxValueBytes
             + " bytes, the transaction would make one of "
             + bounds[i];
       }
     }
-    if (leastBytes > mostBytes()) {
+    if (leastBytes > mostBytes() && !isUnbounded) {
       return "TOO_LARGE: a transaction stores and returns at most "
           + mostBytes()
           + " bytes in both branches together, this one "
           + leastBytes
           + "; split it";
     }
-    if (measure(true) > mostBytes()) {
+    if (measure(true) > mostBytes() && !isUnbounded) {
       measure(false);
     }
     listSlots(keepsResults);
@@ -369,7 +385,7 @@ public final class TransactionEntry {
     Bytes.copy(head, offset, payload, 0, LogEntry.OPERATION_PARTS);
     Bytes.copy(clauses.buffer(), clausesOffset, payload, LogEntry.OPERATION_PARTS, bodyBytes());
     for (int i = 0; i < clauses.count(); i++) {
-      payload.putInt(boundAt(end, i), bounds[i]);
+      payload.putInt(boundAt(end, i), isUnbounded ? maxValueBytes : bounds[i]);
     }
     payload.putInt(end - LAST_FIELDS_BYTES, resultsBound).putInt(end - 4, clausesBytes);
     int paddedBytes = Math.max(growthBytes(), renewalBytes);

@@ -69,5 +69,10 @@ public final class ClientAnswer {
   /** The answer to PAUSE_WRITES. */
   public static final int POSITIONS = 0x3B;
 
+  /**
+   * Precedes an answer: if the request takes effect, it does so before all that is sent from now.
+   */
+  public static final int RECEIPT = 0x3F;
+
   private ClientAnswer() {}
 }

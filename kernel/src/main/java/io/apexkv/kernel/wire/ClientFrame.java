@@ -52,6 +52,12 @@ public final class ClientFrame {
    */
   public static final int FLAG_LENGTH = 32;
 
+  /**
+   * Flag of GET, PUT, DEL and TXN: later requests do not wait for its answer, so nobody could send
+   * it again in its turn. With several partitions, it may get a {@link ClientAnswer#RECEIPT}.
+   */
+  public static final int FLAG_PIPELINED = 64;
+
   /** The flags that only reads of a key may have, and only one of them. */
   public static final int READ_FLAGS = FLAG_REPLICA | FLAG_STALE;
 
@@ -60,7 +66,7 @@ public final class ClientFrame {
 
   /**
    * Flag of answers: the request has had its answer, and this is a further one. It can come at any
-   * time. Only WATCH has further answers.
+   * time. Only WATCH has further answers. A RECEIPT has this flag too, but precedes its answer.
    */
   public static final int FLAG_FURTHER = 1;
 
@@ -112,6 +118,10 @@ public final class ClientFrame {
     return buffer.get(offset + FLAGS) & 0xFF;
   }
 
+  public static boolean hasFlag(ByteBuffer buffer, int offset, int flag) {
+    return (flags(buffer, offset) & flag) != 0;
+  }
+
   /** Adds a flag. */
   public static void addFlag(ByteBuffer buffer, int offset, int flag) {
     buffer.put(offset + FLAGS, (byte) (flags(buffer, offset) | flag));
@@ -125,7 +135,14 @@ public final class ClientFrame {
         command == ClientCommand.GET
             || command == ClientCommand.GET_ITEM
             || command == ClientCommand.IN_KEYSPACE;
-    if ((flags & ~KNOWN_FLAGS & ~(mayOmitValue ? FLAG_LENGTH : 0)) != 0) {
+    boolean mayBePipelined =
+        (flags & (READ_FLAGS | FLAG_REDIRECT)) == 0
+            && (command == ClientCommand.GET
+                || command == ClientCommand.PUT
+                || command == ClientCommand.DEL
+                || command == ClientCommand.TXN);
+    int ownFlags = (mayOmitValue ? FLAG_LENGTH : 0) | (mayBePipelined ? FLAG_PIPELINED : 0);
+    if ((flags & ~KNOWN_FLAGS & ~ownFlags) != 0) {
       return "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist";
     }
     boolean isRead = command == ClientCommand.GET || command == ClientCommand.GET_ITEM;

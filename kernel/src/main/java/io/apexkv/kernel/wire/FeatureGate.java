@@ -11,7 +11,8 @@ public enum FeatureGate {
   SLICES(ClusterLevel.FIVE, "a write of over 64 clauses across partitions"),
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),
   SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment"),
-  SCAN_BY_ID(ClusterLevel.FIVE, "a scan of a quorum keyspace by its id");
+  SCAN_BY_ID(ClusterLevel.FIVE, "a scan of a quorum keyspace by its id"),
+  PIPELINES(ClusterLevel.FIVE, "a receipt from another node");
 
   private final int level;
   private final String refusal;

@@ -12,10 +12,10 @@ final class RedisOptions {
       paramLabel = "SCOPE",
       defaultValue = "whole",
       description =
-          "What Redis' MSET and EXEC do with keys of several partitions, if cross-partition"
-              + " transactions are off or a limit is exceeded. whole: they fail with"
-              + " CROSSSLOT. partition: they run, atomic in each partition only, which is enough"
-              + " for a cache. Default: ${DEFAULT-VALUE}.")
+          "What Redis clients get on several partitions. whole: a command is atomic or fails, and"
+              + " pipelines keep their order. partition: a command that cannot be atomic is split,"
+              + " and order holds within each partition, which is enough for a cache. Default:"
+              + " ${DEFAULT-VALUE}.")
   private String scope;
 
   /**

@@ -1,5 +1,8 @@
 package io.apexkv.checker.history;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /**
  * Builds a history event by event, in the order in which the events happened at the clients.
  *
@@ -16,6 +19,9 @@ public final class HistoryBuilder {
   private final ByteStrings values;
   private HistoryColumns columns = new HistoryColumns(64);
   private int nextPosition;
+
+  /** By operation: the position that {@link #returnEarly} has kept for it. */
+  private final Map<Integer, Integer> earlyReturns = new HashMap<>();
 
   /** Keys and values are numbers that stand for themselves. */
   public HistoryBuilder() {
@@ -57,6 +63,11 @@ public final class HistoryBuilder {
   public int invokeAppend(int process, int key, long value) {
     requireValue(value, 0);
     return invoke(process, key, Action.APPEND, value, History.ABSENT);
+  }
+
+  /** If the operation turns out OK, it has taken effect by now. Its answer is told later. */
+  public void returnEarly(int operation) {
+    earlyReturns.put(operation, nextPosition++);
   }
 
   /** A write, an append, or a delete whose answer does not say whether there was a value. */
@@ -144,7 +155,8 @@ public final class HistoryBuilder {
       throw wrong("operation " + operation + " has returned already, or never began");
     }
     columns.outcome[operation] = outcome;
-    columns.returnedAt[operation] = nextPosition++;
+    Integer early = earlyReturns.remove(operation);
+    columns.returnedAt[operation] = early == null ? nextPosition++ : early;
   }
 
   private void requireAction(int operation, Action action) {

@@ -139,6 +139,11 @@ public final class Journal {
     return operation;
   }
 
+  /** It has got a receipt, so it must precede everything that is invoked from now on. */
+  public void receipted(int operation) {
+    history.returnEarly(operation);
+  }
+
   /** A GET found a value, or {@link SimRequest#ABSENT}. */
   void read(int operation, long value) {
     history.okRead(operation, value);

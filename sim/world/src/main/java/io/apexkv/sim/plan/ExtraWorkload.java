@@ -1,6 +1,7 @@
 package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.sim.event.Luck;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -35,6 +36,8 @@ public enum ExtraWorkload {
   ATOMIC_SCANS,
   /** The second quorum keyspace is sloppy, and leaves a server free to keep hints. */
   HINTS,
+  /** Ordered requests ask for receipts, as those of the Redis port do. */
+  RECEIPTS,
   /** Clients slow down once a run is expensive. Every seed has this. */
   COST_BUDGET,
   /**
@@ -51,6 +54,8 @@ public enum ExtraWorkload {
   /** The workloads that have no {@link SwarmOption} of their own. */
   public static final List<ExtraWorkload> DRAWN = List.copyOf(EnumSet.range(LOCKS, USERS));
 
+  private static final int RECEIPTS_SECTION = 870;
+
   /** Picks the workloads for a seed. */
   static List<ExtraWorkload> of(SwarmConfig swarm, Prng prng) {
     List<ExtraWorkload> drawn = new ArrayList<>();
@@ -64,6 +69,9 @@ public enum ExtraWorkload {
     }
     List<ExtraWorkload> all = new ArrayList<>(swarm.overrides().clients().orElse(drawn));
     all.addAll(List.of(COST_BUDGET, UNCOMMON_REQUESTS));
+    if (Planner.section(new Luck(swarm.seed()), RECEIPTS_SECTION).chance(1, 2)) {
+      all.add(RECEIPTS);
+    }
     Profile profile = swarm.overrides().profile();
     if ((profile == Profile.QUORUM || profile == Profile.QUORUM_MOVES) && prng.chance(3, 4)) {
       all.add(HINTS);

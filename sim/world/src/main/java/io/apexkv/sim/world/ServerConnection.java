@@ -3,6 +3,7 @@ package io.apexkv.sim.world;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.sim.network.ClientConnection;
 import java.nio.ByteBuffer;
@@ -42,7 +43,9 @@ final class ServerConnection {
   /** The request of an answer; null if it has been answered before. */
   @Nullable
   ByteBuffer takeRequestOf(ByteBuffer answer) {
-    return isClientFrame(answer) ? unanswered.remove(ClientFrame.sequence(answer, 0)) : null;
+    return isClientFrame(answer) && ClientFrame.command(answer, 0) != ClientAnswer.RECEIPT
+        ? unanswered.remove(ClientFrame.sequence(answer, 0))
+        : null;
   }
 
   /** Guest state machines have their own protocols. */

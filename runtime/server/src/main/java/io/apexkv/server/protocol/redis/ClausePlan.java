@@ -230,16 +230,22 @@ final class ClausePlan {
   }
 
   /**
-   * Whether one short request is all that it will ever need. The kernel may answer BUSY if a value
-   * that is copied has grown meanwhile, or TOO_LARGE if it stores and returns too much.
+   * Whether the last clause stores a value that is made of the old one, as APPEND and EXPIRE do.
+   */
+  boolean copiesValue() {
+    ClauseKind kind = clauses[count - 1].kind;
+    return kind.stores() && kind.keepsValue();
+  }
+
+  /**
+   * Whether it fits into one short request. That gets TOO_LARGE if it stores and returns too much.
    */
   boolean isOneRequest() {
     long bytes = 0;
     boolean returnsValue = false;
     for (int i = 0; i < count; i++) {
       Clause clause = clauses[i];
-      if ((clause.kind.stores() && clause.kind.keepsValue())
-          || (i > 0 && groupOf(clause.keys, clause.key) != groupOf(get(0).keys, get(0).key))) {
+      if (i > 0 && groupOf(clause.keys, clause.key) != groupOf(get(0).keys, get(0).key)) {
         return false;
       }
       bytes += clause.kind.stores() ? clause.keyLength() + clause.valueLength() : 0;
@@ -263,6 +269,10 @@ final class ClausePlan {
             "TOO_LARGE: a value has at most " + MOST_VALUE_BYTES + " bytes, this one has " + bytes);
       }
     }
+  }
+
+  static RedisError valueTooLarge() {
+    return RedisError.failed("TOO_LARGE: a value has at most " + MOST_VALUE_BYTES + " bytes");
   }
 
   /**

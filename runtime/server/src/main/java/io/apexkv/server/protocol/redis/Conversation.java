@@ -12,11 +12,16 @@ final class Conversation {
   /** A sequence has the reply's form above these bits, and a count of requests in them. */
   private static final int COUNT_BITS = 24;
 
+  private static final int COUNT_MASK = (1 << COUNT_BITS) - 1;
+
   final RedisPort port;
   final long id;
   final MultiQueue multi;
   final WatchFailureTracker failedWatch;
   boolean isResp3;
+
+  /** Whether other commands are in flight or in the input, beside the current one. */
+  boolean isPipelining;
 
   /** Of CLIENT SETNAME; empty if there is none. */
   String name = "";
@@ -33,6 +38,11 @@ final class Conversation {
   private Codec.@Nullable RequestSink sink;
   private int requests;
   private int owed;
+
+  /** How many of the last requests may lack both receipt and answer. They are for one group. */
+  private int unplaced;
+
+  private long lastGroup;
   private long errandBytes;
 
   /**
@@ -68,10 +78,31 @@ final class Conversation {
   }
 
   /**
-   * Sends the port's frame. Its answer will become a reply of this form. All requests about keys
-   * pass here, so none can reach another keyspace than the selected one.
+   * Sends the port's frame, unless it could overtake a request to another group. Its answer will
+   * become a reply of this form.
+   *
+   * @param copiesValue whether it stores a value that depends on the old one's length
    */
-  void request(ReplyForm form) {
+  boolean tryRequest(long group, ReplyForm form, boolean copiesValue) {
+    boolean isOrdered = keyspace == null && port.atomicity == RedisAtomicity.WHOLE;
+    if (isOrdered && unplaced > 0 && group != lastGroup) {
+      return false;
+    }
+    if (isPipelining && (isOrdered || copiesValue)) {
+      port.frame.markPipelined();
+    }
+    lastGroup = group;
+    request(form);
+    if (unplaced == 1 && isPipelining && sink().hasReceipt()) {
+      unplaced = 0;
+    }
+    return true;
+  }
+
+  /**
+   * All requests about keys pass here, so none can reach another keyspace than the selected one.
+   */
+  private void request(ReplyForm form) {
     if (keyspace != null) {
       port.frame.wrapIn(keyspace);
     }
@@ -96,14 +127,28 @@ final class Conversation {
 
   private void send(ReplyForm form) {
     owed++;
-    int count = ++requests & ((1 << COUNT_BITS) - 1);
+    unplaced++;
+    int count = ++requests & COUNT_MASK;
     port.frame.send(form.ordinal() << COUNT_BITS | count, sink());
   }
 
   /** Counts the answer with this sequence, and returns the form that its request named. */
   ReplyForm answered(int sequence) {
     owed--;
+    unplaced = Math.min(unplaced, owed);
     return ReplyForm.of(sequence >>> COUNT_BITS);
+  }
+
+  /** Takes a receipt. After a request that gets none, only answers count. */
+  void placed(int sequence) {
+    if (((requests - unplaced + 1 - sequence) & COUNT_MASK) == 0) {
+      unplaced--;
+    }
+  }
+
+  /** Whether a request may still be overtaken by one to another group. */
+  boolean hasUnplaced() {
+    return unplaced > 0;
   }
 
   /** Whether a request waits for its answer. */

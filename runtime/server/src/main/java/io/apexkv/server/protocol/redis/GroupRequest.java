@@ -66,25 +66,25 @@ final class GroupRequest implements Errand {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most 16 MiB, this one " + bytes + " bytes; split it");
     }
-    isRead = clauses.stream().allMatch(clause -> clause.kind.isRead());
-    isLongRead = group == SEVERAL_GROUPS && fitsLongRead(clauses);
-    isLong = (clauses.size() > Clauses.MOST && !isRead) || bytes > RequestFrame.MOST_PAYLOAD_BYTES;
+    isRead = isRead(clauses);
+    isLongRead = group == SEVERAL_GROUPS && isRead;
+    boolean isLongWrite = clauses.size() > Clauses.MOST && !isRead && group != SEVERAL_GROUPS;
+    isLong = isLongWrite || bytes > RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
   /** Whether clauses are within the limits of a cross-partition request. */
   static boolean fitsAcross(List<Clause> clauses) {
-    return (clauses.size() <= Clauses.MOST && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES)
-        || fitsLongRead(clauses);
+    return clauses.size() <= (isRead(clauses) ? ReadStep.MAX_CLAUSES : Clauses.MOST_ACROSS)
+        && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
-  private static boolean fitsLongRead(List<Clause> clauses) {
-    return clauses.size() <= ReadStep.MAX_CLAUSES && fitsReadTxn(clauses);
+  static boolean isRead(List<Clause> clauses) {
+    return clauses.stream().allMatch(clause -> clause.kind.isRead());
   }
 
   /** Whether clauses only read, and fit into one frame. */
   static boolean fitsReadTxn(List<Clause> clauses) {
-    return clauses.stream().allMatch(clause -> clause.kind.isRead())
-        && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
+    return isRead(clauses) && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
   private static long bytesOf(List<Clause> clauses) {
@@ -147,10 +147,10 @@ final class GroupRequest implements Errand {
       throw answer.failure();
     } else if (!answer.isError()) {
       results = answer.copyResults();
-    } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongTxn()) {
-      isLong = true;
     } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongRead()) {
       isLongRead = true;
+    } else if (answer.isError(ErrorWord.TOO_LARGE) && mayFitLongTxn()) {
+      isLong = true;
     } else if ((attempts < ATTEMPTS || isLongRead) && mayRetry(answer)) {
       shouldBackOff = isCrossPartition() || isLongRead;
     } else {
@@ -169,11 +169,9 @@ final class GroupRequest implements Errand {
     results = leftBytes == 0 ? pieces : null;
   }
 
-  /** Where reads across partitions are atomic, those within one partition have the same limits. */
+  /** Unlike a long transaction, it neither blocks its partition nor needs its memory. */
   private boolean mayFitLongRead() {
-    return !isLongRead
-        && conversation.port.facts().crossPartitionTransactions()
-        && fitsLongRead(clauses);
+    return !isLongRead && isRead && fitsAcross(clauses);
   }
 
   private boolean mayRetry(AnswerReader answer) {
@@ -197,7 +195,7 @@ final class GroupRequest implements Errand {
   }
 
   private boolean isReadTxn() {
-    return clauses.size() > Clauses.MOST;
+    return isRead && clauses.size() > Clauses.MOST;
   }
 
   /** An optional request gets no padding for long results, and only values need that. */

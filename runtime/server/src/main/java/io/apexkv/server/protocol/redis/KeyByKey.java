@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One request for each key: an MGET, EXISTS, TOUCH or DEL that does not fit into a transaction, or
- * is in a quorum keyspace.
+ * One request for each key: an MGET, EXISTS, TOUCH or DEL in a quorum keyspace, or one that does
+ * not fit into a transaction and {@linkplain RedisPort#maySplit need not be atomic}.
  *
  * <p>Libraries take an error inside an array for a value. So MGET keeps its values until it has
  * all. Only if they are too many to keep, they go to the client as they come. Then an error closes

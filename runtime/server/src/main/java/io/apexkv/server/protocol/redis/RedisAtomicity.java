@@ -1,12 +1,9 @@
 package io.apexkv.server.protocol.redis;
 
-/**
- * What MSET and EXEC do if their keys are in several partitions, and no cross-partition transaction
- * is possible.
- */
+/** What the Redis port guarantees for keys of several partitions. */
 public enum RedisAtomicity {
-  /** They are refused with CROSSSLOT. */
+  /** A command is atomic or fails, and a connection's commands take effect in order. */
   WHOLE,
-  /** Each partition runs its commands atomically, one partition after the other. */
+  /** A command that cannot be atomic is split, and order holds only within each partition. */
   PARTITION
 }

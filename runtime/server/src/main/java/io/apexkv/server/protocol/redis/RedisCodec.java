@@ -1,7 +1,9 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.protocol.codec.Codec;
 import java.nio.ByteBuffer;
@@ -11,9 +13,12 @@ import java.nio.ByteBuffer;
  * protocol: an array or a line with CR LF is Redis', and a line with LF alone is text.
  *
  * <p>A command that needs one request, once, is sent as it comes. The request's sequence tells the
- * form of its reply, so nothing is kept or allocated for it. Every other command <em>takes its
- * turn</em>: it stays in the input until all earlier commands are answered. Later ones stay there
- * until it has ended. So no command overtakes another.
+ * form of its reply, so nothing is kept or allocated for it. A group keeps the order of its
+ * requests. A request to another group first waits for the {@linkplain ClientAnswer#RECEIPT
+ * receipts} or answers of the earlier ones, which takes no disk write.
+ *
+ * <p>Every other command <em>takes its turn</em>: it stays in the input until all earlier commands
+ * are answered. Later ones stay there until it has ended. So no command overtakes another.
  */
 public final class RedisCodec implements Codec {
 
@@ -98,6 +103,8 @@ public final class RedisCodec implements Codec {
       lookForPipe(pipe, in, to);
       return true;
     }
+    talk.isPipelining =
+        talk.isOwed() || (longCommand == null ? in : longCommand).size() > commandBytes;
     if (port.words.count() > 0 && !request(port.words)) {
       if (talk.isOwed()) {
         isWaiting = true;
@@ -108,8 +115,29 @@ public final class RedisCodec implements Codec {
     (longCommand == null ? in : longCommand).consume(commandBytes);
     longCommand = null;
     framer.reset();
+    while (errand instanceof CommandBatch batch && isNextTakenBy(batch, in)) {
+      in.consume(commandBytes);
+    }
     afterCommand(in, to);
     return true;
+  }
+
+  private boolean isNextTakenBy(CommandBatch batch, Received in) {
+    if (in.size() == 0 || in.byteAt(0) != '*') {
+      return false;
+    }
+    try {
+      commandBytes = framer.length(in);
+      if (commandBytes == CommandFramer.INCOMPLETE || commandBytes > CommandBatch.MAX_BYTES) {
+        return false;
+      }
+      split(in);
+      return port.words.count() > 0 && batch.add(port.words);
+    } catch (RedisError invalid) {
+      return false; // it gets the error in its turn
+    } finally {
+      framer.reset();
+    }
   }
 
   private boolean takeMemberAnnouncement(Received in, RequestSink to) {
@@ -275,8 +303,14 @@ public final class RedisCodec implements Codec {
 
   @Override
   public void answer(ByteBuffer frame, int offset, int length, ByteSink to) {
+    if (ClientFrame.command(frame, offset) == ClientAnswer.RECEIPT) {
+      talk.placed(ClientFrame.sequence(frame, offset));
+      isWaiting &= talk.hasUnplaced();
+      return;
+    }
+    boolean hadUnplaced = talk.hasUnplaced();
     ReplyForm form = talk.answered(ClientFrame.sequence(frame, offset));
-    isWaiting &= talk.isOwed();
+    isWaiting &= hadUnplaced ? talk.hasUnplaced() : talk.isOwed();
     if (isDropped || failure != null) {
       return;
     }
@@ -286,7 +320,9 @@ public final class RedisCodec implements Codec {
     if (errand != null) {
       tell(errand, answer);
     } else if (answer.isFailure()) {
-      write(answer.failure(), form.isText());
+      // Only the longest value bounds a pipelined request.
+      boolean isTooLong = answer.failure().is(ErrorCause.VALUES_GREW);
+      write(isTooLong ? ClausePlan.valueTooLarge() : answer.failure(), form.isText());
     } else {
       form.write(answer, port.out);
     }

@@ -198,11 +198,15 @@ enum RedisCommand {
     return hasTarget() || this == MSETNX;
   }
 
+  boolean isExpire() {
+    return this == EXPIRE || this == PEXPIRE || this == EXPIREAT || this == PEXPIREAT;
+  }
+
   boolean isDeletion() {
     return this == DEL || this == UNLINK;
   }
 
-  /** Whether it runs key by key if its keys do not fit into one transaction. */
+  /** Whether it has a meaning if it runs {@link KeyByKey}. */
   boolean maySplit() {
     return keyStep == 1;
   }

@@ -2,6 +2,9 @@ package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.server.protocol.redis.MultiQueue.Queued;
+import java.util.List;
 
 /** Decides how a command of Redis runs. */
 final class RedisCommands {
@@ -10,9 +13,10 @@ final class RedisCommands {
 
   /**
    * Sends a command's request, if one request is all that it will ever need. Such commands need not
-   * wait for earlier ones, because the kernel keeps their order.
+   * wait for earlier answers.
    *
-   * @return false if the command has to {@link #begin} in its turn, also if it is invalid
+   * @return false if the command has to wait, or to {@link #begin} in its turn; also if it is
+   *     invalid
    */
   static boolean request(RedisWords words, Conversation talk) {
     try {
@@ -28,22 +32,25 @@ final class RedisCommands {
       RedisPort port = talk.port;
       port.plan.beginAlone();
       ReplyForm form = port.keyCommands.add(command, words);
-      if (!port.plan.isOneRequest() || (talk.isInQuorumKeyspace() && port.plan.count() > 1)) {
+      // A value may outgrow its request, which only an errand can repeat, or a flag prevent.
+      boolean copiesValue = port.plan.copiesValue();
+      if (!port.plan.isOneRequest()
+          || (copiesValue && !(talk.isPipelining && port.has(FeatureGate.PIPELINES)))
+          || (talk.isInQuorumKeyspace() && port.plan.count() > 1)) {
         return false;
       }
       port.plan.build(port.frame);
       if (form != ReplyForm.VALUE && !(form == ReplyForm.LENGTH && talk.isInQuorumKeyspace())) {
         port.frame.omitValue();
       }
-      talk.request(form);
-      return true;
+      return talk.tryRequest(port.plan.groupOf(words, 1), form, copiesValue);
     } catch (RedisError invalid) {
       return false;
     }
   }
 
   /** The command of these words, if the connection's user and keyspace have it. */
-  private static RedisCommand allowed(RedisWords words, Conversation talk) {
+  static RedisCommand allowed(RedisWords words, Conversation talk) {
     RedisCommand command = RedisCommand.of(words);
     RedisAuthorizer.require(command, words, talk);
     KeyspaceCommands.require(command, words, talk);
@@ -101,9 +108,13 @@ final class RedisCommands {
   }
 
   private static Errand aboutKeys(RedisCommand command, RedisWords words, Conversation talk) {
-    return talk.isInQuorumKeyspace() && command.maySplit()
-        ? new KeyByKey(talk, command, talk.keep(words))
-        : RedisTransaction.alone(talk, command, words);
+    Queued queued = new Queued(command, talk.keep(words));
+    if (talk.isInQuorumKeyspace() && command.maySplit()) {
+      return new KeyByKey(talk, command, queued.words());
+    }
+    return talk.isPipelining && CommandBatch.mayHave(queued, talk)
+        ? new CommandBatch(talk, queued)
+        : RedisTransaction.of(talk, List.of(queued));
   }
 
   private static Errand walk(RedisCommand command, RedisWords words, Conversation talk) {

@@ -1,6 +1,7 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
 import java.security.SecureRandom;
@@ -40,6 +41,7 @@ public final class RedisPort {
   private final Supplier<RedisNodeInfo> facts;
   private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
   private long lastId;
+  private int level;
 
   public RedisPort(
       Placement placement,
@@ -66,6 +68,18 @@ public final class RedisPort {
 
   RedisNodeInfo facts() {
     return facts.get();
+  }
+
+  /** Whether the cluster is known to have a feature. A level never falls, and facts are costly. */
+  boolean has(FeatureGate gate) {
+    level = gate.isOpenAt(level) ? level : facts().level();
+    return gate.isOpenAt(level);
+  }
+
+  /** Whether a command may go key by key: on request, or in a cluster that is held at level 4. */
+  boolean maySplit() {
+    return atomicity == RedisAtomicity.PARTITION
+        || (!has(FeatureGate.SLICES) && !facts().awaitsPolicy());
   }
 
   /** The names of a group's hidden keys. */

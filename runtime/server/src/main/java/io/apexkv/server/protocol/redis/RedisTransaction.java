@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Runs a Redis EXEC, or one command that may need several requests, with optimistic concurrency
+ * Runs a Redis EXEC, or commands that may need several requests, with optimistic concurrency
  * control. It builds a {@link ClausePlan} for the Raft group of its keys, and plans again if a
  * {@linkplain SpeculativeReads speculative read} was wrong.
  *
@@ -34,6 +34,9 @@ final class RedisTransaction implements Errand {
 
   /** The retry limit. Each conflict means that another client has made progress on the key. */
   static final int MAX_PLANS = 4096;
+
+  /** The same for a {@link CommandBatch}, whose commands can run one by one instead. */
+  private static final int MAX_BATCH_PLANS = 6;
 
   private static final int COMMANDS_PER_STEP = 256;
 
@@ -65,8 +68,8 @@ final class RedisTransaction implements Errand {
   /** Whether a command such as RENAME has keys in several groups. */
   private boolean isIndivisible;
 
-  /** Whether a cross-partition transaction was ruled out. This holds for all later plans. */
-  private boolean hasFallenBack;
+  /** Why a cross-partition transaction was ruled out. This holds for all later plans. */
+  private @Nullable RedisError crossSlot;
 
   private int plans;
   private int countedClauses;
@@ -102,21 +105,20 @@ final class RedisTransaction implements Errand {
     return new RedisTransaction(conversation, commands, watched, /* isExec= */ true);
   }
 
-  /** A command about keys, outside of MULTI. */
-  static Errand alone(Conversation conversation, RedisCommand command, RedisWords words) {
-    List<Queued> one = List.of(new Queued(command, conversation.keep(words)));
-    return new RedisTransaction(conversation, one, List.of(), /* isExec= */ false);
+  /** Commands about keys, outside of MULTI. The errand's memory already counts them. */
+  static Errand of(Conversation conversation, List<Queued> commands) {
+    return new RedisTransaction(conversation, commands, List.of(), /* isExec= */ false);
   }
 
   private void beginPlan() {
-    if (++plans > MAX_PLANS) {
+    if (++plans > (isExec || isAlone() ? MAX_PLANS : MAX_BATCH_PLANS)) {
       throw RedisError.failed("BUSY: others change these keys too fast; try again");
     }
     conversation.releaseErrandTo(heldBytes);
     parts.clear();
     requests.clear();
     countedClauses = 0;
-    if (isExec || readsFirst(commands.getFirst())) {
+    if (!isAlone() || readsFirst(commands.getFirst())) {
       reads.beginPlan();
     } else {
       plan.beginAlone();
@@ -127,6 +129,10 @@ final class RedisTransaction implements Errand {
         plan.ifVersion(each.mark(), 0, each.markVersion());
       }
     }
+  }
+
+  private boolean isAlone() {
+    return !isExec && commands.size() == 1;
   }
 
   private static boolean readsFirst(Queued queued) {
@@ -164,9 +170,6 @@ final class RedisTransaction implements Errand {
           (long) (plan.count() - countedClauses) * CLAUSE_BYTES + reads.takeHeapBytes());
       countedClauses = plan.count();
     }
-    if (isIndivisible && plan.count() > Clauses.MOST) {
-      throw crossSlot();
-    }
     if (plan.hasTooMany()) {
       throw RedisError.failed(
           "TOO_LARGE: one atomic step has at most "
@@ -181,21 +184,25 @@ final class RedisTransaction implements Errand {
 
   private boolean sendPlan() {
     Map<Long, List<Clause>> clausesByGroup = clausesByGroup();
-    if (isIndivisible || clausesByGroup.size() > 1) {
-      if (!hasFallenBack && policy.mustWait()) {
+    if (crossSlot == null && (isIndivisible || clausesByGroup.size() > 1)) {
+      boolean writes = isIndivisible || !GroupRequest.isRead(plan.clauses());
+      if (writes && policy.mustWait()) {
         return true;
+      } else if (writes && !policy.isEnabled()) {
+        crossSlot = crossSlot("see 'apex server policy --cross-partition-transactions'");
+      } else if (!GroupRequest.fitsAcross(plan.clauses())) {
+        crossSlot = crossSlot("across partitions, the limit is 16384 clauses and 2 MiB; split it");
       }
-      hasFallenBack |= !policy.isEnabled() || !GroupRequest.fitsAcross(plan.clauses());
     }
-    if (isIndivisible && hasFallenBack) {
-      throw crossSlot();
+    if (crossSlot != null && (isIndivisible || (clausesByGroup.size() > 1 && !mayDivide()))) {
+      throw crossSlot;
     }
     plan.requireValid();
     if (!reads.unwatched().isEmpty()) {
       watching = new KeyWatches(conversation, reads.unwatched());
       return true;
     }
-    if (clausesByGroup.size() > 1 && !hasFallenBack) {
+    if (clausesByGroup.size() > 1 && crossSlot == null) {
       addRequest(GroupRequest.SEVERAL_GROUPS, new ArrayList<>(plan.clauses()));
     } else {
       divide(clausesByGroup);
@@ -243,9 +250,6 @@ final class RedisTransaction implements Errand {
 
   /** Makes a request for each group that is not done. */
   private void divide(Map<Long, List<Clause>> clausesByGroup) {
-    if (clausesByGroup.size() > 1 && !mayDivide()) {
-      throw crossSlot();
-    }
     clausesByGroup.keySet().removeAll(done.keySet());
     clausesByGroup.forEach(this::addRequest);
   }
@@ -258,16 +262,16 @@ final class RedisTransaction implements Errand {
   private boolean mayDivide() {
     return conversation.port.atomicity == RedisAtomicity.PARTITION
         && watched.isEmpty()
-        && !isIndivisible
         && !maySplit();
   }
 
-  private static RedisError crossSlot() {
-    return new RedisError(RedisError.CROSSSLOT + "Keys in request don't hash to the same slot");
+  private static RedisError crossSlot(String remedy) {
+    return new RedisError(
+        RedisError.CROSSSLOT + "Keys in request don't hash to the same slot: " + remedy);
   }
 
   private boolean maySplit() {
-    return !isExec && commands.getFirst().command().maySplit();
+    return isAlone() && commands.getFirst().command().maySplit() && conversation.port.maySplit();
   }
 
   @Override
@@ -337,7 +341,7 @@ final class RedisTransaction implements Errand {
           "some partitions have run their share, but then: " + failure.sentence());
     }
     if (!requests.isEmpty() && requests.getFirst().isCrossPartition() && exceedsLimit(failure)) {
-      hasFallenBack = true;
+      crossSlot = crossSlot(failure.sentence());
       requests.clear();
       return;
     }
@@ -352,7 +356,10 @@ final class RedisTransaction implements Errand {
             || failure.line().startsWith(RedisError.CROSSSLOT)
             || (isLong && lacksSpace);
     if (keyByKey != null || !maySplit() || !doesNotFit) {
-      throw failure;
+      boolean deletes = isAlone() && commands.getFirst().command().isDeletion();
+      throw deletes && failure.isOutOfSpace() && plan.count() > 1
+          ? RedisError.failed(failure.sentence() + "; delete one key per command")
+          : failure;
     }
     conversation.releaseErrandTo(heldBytes);
     conversation.port.onSplit.run();
@@ -362,15 +369,15 @@ final class RedisTransaction implements Errand {
 
   /** A read within these limits is atomic or fails, also if the node has no heap for its plan. */
   private boolean mayBeLongRead() {
-    RedisNodeInfo facts = conversation.port.facts();
-    return facts.awaitsPolicy()
-        || (clausesByGroup().size() == 1 && GroupRequest.fitsReadTxn(plan.clauses()))
-        || (facts.crossPartitionTransactions() && GroupRequest.fitsAcross(plan.clauses()));
+    return GroupRequest.fitsReadTxn(plan.clauses())
+        && (clausesByGroup().size() == 1 || GroupRequest.fitsAcross(plan.clauses()));
   }
 
-  /** Whether a command is beyond the documented limits of a cross-partition transaction. */
+  /** Whether a cross-partition transaction is too large, or needs a higher level. */
   private static boolean exceedsLimit(RedisError failure) {
-    return failure.is(ErrorWord.TOO_LARGE) || failure.is(ErrorCause.LEASE_ACROSS_PARTITIONS);
+    return failure.is(ErrorWord.TOO_LARGE)
+        || failure.is(ErrorCause.LEVEL_TOO_LOW)
+        || failure.is(ErrorCause.LEASE_ACROSS_PARTITIONS);
   }
 
   private void reply() {

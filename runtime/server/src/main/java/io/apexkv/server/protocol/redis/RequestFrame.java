@@ -61,6 +61,10 @@ final class RequestFrame {
     flags = command == ClientCommand.GET ? ClientFrame.FLAG_LENGTH : 0;
   }
 
+  void markPipelined() {
+    flags |= ClientFrame.FLAG_PIPELINED;
+  }
+
   /** A whole SCAN of keys without values, forwards. */
   void scan(long group, int limit, byte[] prefix, byte[] from) {
     begin(ClientCommand.SCAN).putLong(group).putByte(0).putInt(limit);

@@ -50,22 +50,25 @@ final class TextCommands {
     return at;
   }
 
-  /** Sends the request of a valid GET, SET or DEL. For any other line it returns false. */
+  /**
+   * Sends the request of a valid GET, SET or DEL. False for any other line, or if it has to wait.
+   */
   static boolean request(RedisWords words, Conversation talk) {
     RequestFrame frame = talk.port.frame;
+    ReplyForm form;
     if (words.count() == 2 && words.is(0, "GET")) {
       frame.begin(ClientCommand.GET).putString(words, 1);
-      talk.request(ReplyForm.TEXT_VALUE);
+      form = ReplyForm.TEXT_VALUE;
     } else if (words.count() == 3 && words.is(0, "SET") && !hasOptions(words)) {
       frame.begin(ClientCommand.PUT).putString(words, 1).putString(words, 2);
-      talk.request(ReplyForm.TEXT_OK);
+      form = ReplyForm.TEXT_OK;
     } else if (words.count() == 2 && words.is(0, "DEL")) {
       frame.begin(ClientCommand.DEL).putString(words, 1);
-      talk.request(talk.isInQuorumKeyspace() ? ReplyForm.TEXT_OK : ReplyForm.TEXT_DELETED);
+      form = talk.isInQuorumKeyspace() ? ReplyForm.TEXT_OK : ReplyForm.TEXT_DELETED;
     } else {
       return false;
     }
-    return true;
+    return talk.tryRequest(talk.port.plan.groupOf(words, 1), form, /* copiesValue= */ false);
   }
 
   private static boolean hasOptions(RedisWords set) {

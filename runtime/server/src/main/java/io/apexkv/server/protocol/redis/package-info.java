@@ -13,8 +13,8 @@
  *       {@code CounterErrand} reports the failure of an increment.
  *   <li>Answers to bytes: {@code AnswerReader}, {@code RedisReply}, {@code RespWriter}.
  *   <li>An <em>errand</em> is a command of several requests: {@code RedisTransaction} with a {@code
- *       GroupRequest} or a {@code LongTxnRequest}, {@code KeyByKey}, {@code WatchErrand} with
- *       {@code KeyWatches}, and those of a {@code KeyWalk}.
+ *       GroupRequest} or a {@code LongTxnRequest}, {@code CommandBatch}, {@code KeyByKey}, {@code
+ *       WatchErrand} with {@code KeyWatches}, and those of a {@code KeyWalk}.
  *   <li>Quorum keyspaces: {@code SelectErrand} chooses one, {@code KeyspaceCommands} says what it
  *       allows.
  *   <li>Without the kernel: {@code LocalCommands}, {@code ServerFacts}.

@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol.redis;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +40,7 @@ class CrossPartitionClusterTest {
   static void start(@TempDir Path folder) throws Exception {
     nodes = new RedisNodes(folder, 3, 4);
     try (ApexClient early = ApexClient.connect("127.0.0.1:" + nodes.port(1))) {
-      Transaction both = new Transaction().get("a").get("b");
+      Transaction both = new Transaction().put("a", "1").put("b", "2");
       String refusal = assertThrows(FailedException.class, () -> early.transact(both)).toString();
       assertTrue(refusal.contains("--cross-partition-transactions"), refusal);
     }
@@ -105,13 +107,23 @@ class CrossPartitionClusterTest {
   }
 
   @Test
-  void beyondTheLimitsCommandsRunAsWithoutTheSetting() throws IOException {
-    String pairs = " a 1 b 2".repeat(32);
-    assertEquals("+OK", redis.call("MSET" + pairs));
+  void writesAreAtomicUpTo16384Clauses() throws IOException {
+    String keys = IntStream.range(0, 16_384).mapToObj(key -> " k" + key).collect(joining());
+    String pairs = keys.replace(" k", " v k").substring(2) + " v";
     assertTrue(redis.call("MSET c 3" + pairs).startsWith("-CROSSSLOT"));
+    assertEquals("+OK", redis.call("MSET" + pairs));
+    assertTrue(redis.call("DEL c" + keys).startsWith("-CROSSSLOT"));
+    assertTrue(redis.call("EXISTS c" + keys).startsWith("-CROSSSLOT"));
+    assertEquals(":16384", redis.call("DEL" + keys));
+    assertEquals(":1", redis.call("MSETNX" + pairs.substring(0, pairs.indexOf(" k1000 "))));
     try (RedisSocket cache = nodes.connect(3)) {
       assertEquals("+OK", cache.call("MSET c 3" + pairs));
+      assertEquals(":16385", cache.call("DEL c" + keys));
     }
+  }
+
+  @Test
+  void writesTakeLargeValuesAndLeasedKeys() throws IOException {
     String large = "x".repeat(600_000);
     assertEquals("+OK", redis.call("MSET a " + large + " b " + large));
     assertEquals("*[\"L\", \"L\"]", redis.call("MGET a b").replace(large, "L"));
@@ -123,7 +135,6 @@ class CrossPartitionClusterTest {
           MSET a 0 b 0 => -CROSSSLOT
           RENAME b a => -CROSSSLOT
           MGET a b => *["leased", "2"]
-          DEL a b => :2
           """);
     }
   }

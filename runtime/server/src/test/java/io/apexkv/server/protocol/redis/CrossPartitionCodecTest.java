@@ -8,6 +8,7 @@ import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -17,8 +18,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redis commands on keys a and b, which are in different partitions, with a scripted kernel. */
 class CrossPartitionCodecTest {
@@ -29,6 +30,7 @@ class CrossPartitionCodecTest {
 
   private boolean isEnabled = true;
   private boolean awaitsPolicy;
+  private int level = Compatibility.PROGRAM_LEVEL;
   private long millis;
   private int splits;
   private final RedisPort port = newPort(RedisAtomicity.WHOLE);
@@ -48,7 +50,7 @@ class CrossPartitionCodecTest {
     return new RedisNodeInfo(
         0,
         0,
-        Compatibility.PROGRAM_LEVEL,
+        level,
         false,
         isEnabled,
         awaitsPolicy,
@@ -151,7 +153,8 @@ class CrossPartitionCodecTest {
         millis += 100;
         client.error(error);
       }
-      assertEquals("-ERR " + error + "\r\n", client.replies());
+      String reply = client.replies().replace("; delete one key per command", "");
+      assertEquals("-ERR " + error + "\r\n", reply);
     }
   }
 
@@ -161,7 +164,27 @@ class CrossPartitionCodecTest {
 
   @ParameterizedTest
   @MethodSource("limits")
-  void beyondALimitCommandsRunAsWithoutTheSetting(String error) {
+  void beyondALimitACommandIsRefusedWhole(String error) {
+    for (String command : List.of("MSET a 1 b 2", "DEL a b", "MGET a b", "EXISTS a b")) {
+      client.receive(command + "\r\n");
+      client.error(error);
+      assertTrue(client.replies().startsWith("-CROSSSLOT"));
+      assertEquals(List.of(), pending());
+    }
+  }
+
+  @Test
+  void withoutTheSettingReadsAreAtomicAndDeletionsRefused() {
+    isEnabled = false;
+    client.receive("DEL a b\r\nMGET a b\r\n");
+    assertTrue(client.replies().contains("--cross-partition-transactions"));
+    assertEquals(ONE_LONG_READ, pending());
+  }
+
+  @ParameterizedTest
+  @MethodSource("limits")
+  void beyondALimitCommandsAreSplitAtLevel4AndForACache(String error) {
+    level = ClusterLevel.OLDEST;
     client.receive("MSET a 1 b 2\r\nDEL a b\r\n");
     client.error(error);
     assertTrue(client.replies().startsWith("-CROSSSLOT"));
@@ -203,6 +226,7 @@ class CrossPartitionCodecTest {
 
   @Test
   void onlyAReadBeyondALongReadIsSplitAndCounted() {
+    client = connect(RedisAtomicity.PARTITION);
     client.receive("MGET a a\r\n");
     client.error("TOO_LARGE: split it");
     assertEquals(List.of(ClientCommand.LONG_READ), pending());
@@ -213,23 +237,16 @@ class CrossPartitionCodecTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "true, false, a b, 0",
-    "false, true, a b, 0",
-    "false, false, a a, 0",
-    "false, false, a b, 1"
-  })
-  void aWideReadWithoutHeapForItsPlanIsSplitOnlyIfItCannotBeAtomic(
-      boolean enabled, boolean awaits, String keys, int expectedSplits) {
-    isEnabled = enabled;
-    awaitsPolicy = awaits;
+  @ValueSource(strings = {"a b", "a a"})
+  void aWideReadWithoutHeapForItsPlanIsNotSplit(String keys) {
+    level = ClusterLevel.OLDEST;
     int othersBytes = 64 << 10;
     for (int held = 2 * othersBytes; held <= HeldMemory.NODE_BYTES; held += othersBytes) {
       port.memory.open(() -> {}).take(othersBytes);
     }
     client.receive("MGET" + (" " + keys).repeat(500) + "\r\n");
-    assertEquals(expectedSplits, splits);
-    assertEquals(expectedSplits == 0, client.replies().startsWith("-ERR BUSY"));
+    assertEquals(0, splits);
+    assertTrue(client.replies().startsWith("-ERR BUSY"));
   }
 
   @Test
@@ -237,10 +254,11 @@ class CrossPartitionCodecTest {
     isEnabled = false;
     awaitsPolicy = true;
     client.canNap = true;
-    client.receive("MGET a b\r\n");
+    client.receive("DEL a b\r\n");
     assertEquals(List.of(), pending());
+
     isEnabled = true;
     client.wake();
-    assertEquals(ONE_LONG_READ, pending());
+    assertEquals(ONE_TXN, pending());
   }
 }

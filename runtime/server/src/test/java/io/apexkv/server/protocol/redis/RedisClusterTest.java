@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RedisClusterTest {
 
-  private static final String CROSSSLOT = "-CROSSSLOT Keys in request don't hash to the same slot";
+  private static final String CROSSSLOT =
+      "-CROSSSLOT Keys in request don't hash to the same slot: see 'apex server policy"
+          + " --cross-partition-transactions'";
   private static final Pattern STRING = Pattern.compile("\"([^\"]*)\"");
 
   @AutoClose private static RedisNodes nodes;
@@ -46,7 +48,7 @@ class RedisClusterTest {
   }
 
   @Test
-  void atomicWritesAcrossGroupsAreRefusedAndOtherCommandsGoKeyByKey() throws IOException {
+  void writesAcrossGroupsAreRefusedAndReadsWork() throws IOException {
     assertEquals(CROSSSLOT, client.call("MSET k0 x k1 x k2 x k3 x k4 x k5 x"));
     client.call("MULTI");
     client.call("DEL k0 k1 k2 k3 k4 k5");
@@ -56,8 +58,8 @@ class RedisClusterTest {
     nodes.fill("k", 3);
     assertEquals("*[\"v\", \"v\", \"v\", $-1, $-1, $-1]", client.call("MGET k0 k1 k2 k3 k4 k5"));
     assertEquals(":3", client.call("EXISTS k0 k1 k2 k3 k4 k5"));
-    assertEquals(":3", client.call("DEL k0 k1 k2 k3 k4 k5"));
-    assertEquals(":6", client.call("DBSIZE"));
+    assertEquals(CROSSSLOT, client.call("DEL k0 k1 k2 k3 k4 k5"));
+    assertEquals(":9", client.call("DBSIZE"));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -31,7 +32,15 @@ class RedisCodecTest {
   private final RedisPort port =
       new RedisPort(
           Placement.dealt(1), () -> millis, RedisAtomicity.WHOLE, () -> RedisNodeInfo.NONE);
-  private final ScriptedConnection client = new ScriptedConnection(port);
+  private ScriptedConnection client = new ScriptedConnection(port);
+
+  /** Only there does a command go key by key. */
+  private void connectToCache() {
+    client =
+        new ScriptedConnection(
+            new RedisPort(
+                Placement.dealt(1), () -> 0, RedisAtomicity.PARTITION, () -> RedisNodeInfo.NONE));
+  }
 
   private List<Integer> pending() {
     return client.requests.stream().map(frame -> ClientFrame.command(frame, 0)).toList();
@@ -47,14 +56,14 @@ class RedisCodecTest {
 
   @Test
   void noCommandOvertakesOneThatIsRepeatedAfterBusy() {
-    client.receive("SET a 1\r\nEXPIRE a 5\r\nDEL a\r\n");
-    client.answer(ClientAnswer.OK);
+    client.receive("EXPIRE a 5\r\n");
+    client.receive("DEL a\r\n");
     for (int i = 0; i < 3; i++) {
       assertEquals(List.of(ClientCommand.TXN), pending());
       client.error("BUSY: values grew while the transaction waited; send it again");
     }
     client.answer(ClientAnswer.RESULTS, DONE);
-    assertEquals("+OK\r\n:1\r\n", client.replies());
+    assertEquals(":1\r\n", client.replies());
     assertEquals(List.of(ClientCommand.DEL), pending());
   }
 
@@ -90,6 +99,7 @@ class RedisCodecTest {
 
   @Test
   void aDeletionThatFailsHalfWayIsUnknown() {
+    connectToCache();
     client.receive("DEL" + " a".repeat(65) + "\r\nPING\r\n");
     client.error("BUSY: no memory for a long transaction");
     client.answer(ClientAnswer.OK);
@@ -100,6 +110,16 @@ class RedisCodecTest {
     assertEquals(
         "-UNKNOWN some keys may have been deleted, but then: NO_LEADER: none\r\n+PONG\r\n",
         client.replies());
+  }
+
+  @Test
+  void aLongDeletionIsRefusedWholeIfMemoryIsFull() {
+    client.receive("DEL" + " a".repeat(65) + "\r\n");
+    while (!client.requests.isEmpty()) {
+      assertEquals(List.of(ClientCommand.TXN), pending());
+      client.error(ErrorCause.LEADER_MEMORY_FULL.message());
+    }
+    assertTrue(client.replies().endsWith("; delete one key per command\r\n"));
   }
 
   @Test
@@ -141,8 +161,10 @@ class RedisCodecTest {
 
   @Test
   void anMgetThatFailsHalfWayIsOneError() {
+    connectToCache();
     client.receive("MGET" + " a".repeat(65) + "\r\nPING\r\n");
     client.error("TOO_LARGE: split it");
+    client.error("TOO_LARGE: even for a long read");
     client.answer(ClientAnswer.NOT_FOUND);
     while (!client.requests.isEmpty()) {
       client.error("NO_LEADER: none");
@@ -152,8 +174,10 @@ class RedisCodecTest {
 
   @Test
   void anMgetReadsOnFromTheKeyThatGotBusy() {
+    connectToCache();
     client.receive("MGET" + " a".repeat(65) + "\r\n");
     client.error("TOO_LARGE: split it");
+    client.error("TOO_LARGE: even for a long read");
     client.answer(ClientAnswer.NOT_FOUND);
     client.error("BUSY: too many answers wait");
     for (int i = 2; i < 65; i++) {
@@ -167,8 +191,10 @@ class RedisCodecTest {
 
   @Test
   void anMgetThatFailsWhenItsReplyHasBegunEndsTheConnection() {
+    connectToCache();
     client.receive("MGET" + " a".repeat(65) + "\r\n");
     client.error("TOO_LARGE: split it");
+    client.error("TOO_LARGE: even for a long read");
     byte[] value = ByteBuffer.allocate(4 + (1 << 20)).putInt(1 << 20).array();
     for (int i = 0; i < KeyByKey.KEPT_BYTES >> 20; i++) {
       client.answer(ClientAnswer.VALUE, value);
@@ -386,7 +412,7 @@ class RedisCodecTest {
     int length = ClientFrame.FLAG_LENGTH;
     assertEquals(
         List.of(length, length, length, 0, 0, 0),
-        client.requests.stream().map(frame -> ClientFrame.flags(frame, 0)).toList());
+        client.requests.stream().map(frame -> ClientFrame.flags(frame, 0) & length).toList());
     for (int i = 0; i < 3; i++) {
       client.answer(ClientAnswer.INDEX, ByteBuffer.allocate(Long.BYTES).putLong(7).array());
     }

@@ -15,6 +15,7 @@ import io.apexkv.server.protocol.codec.Codec;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /** A codec between a test that is its client and the same test that is its kernel. */
 public final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
@@ -87,6 +88,15 @@ public final class ScriptedConnection implements Codec.Received, Codec.RequestSi
     int sequence = ClientFrame.sequence(requests.removeFirst(), 0);
     ClientFrame.header(frame, 0, code, 0, 1, payload.length, sequence);
     codec.answer(frame.put(ClientFrame.HEADER_BYTES, payload), 0, frame.capacity(), this);
+    deliver();
+  }
+
+  /** The kernel sends the receipt of a request, counted from the oldest. */
+  void receipt(int request) {
+    ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES);
+    int sequence = ClientFrame.sequence(List.copyOf(requests).get(request), 0);
+    ClientFrame.header(frame, 0, ClientAnswer.RECEIPT, ClientFrame.FLAG_FURTHER, 1, 0, sequence);
+    codec.answer(frame, 0, frame.capacity(), this);
     deliver();
   }
 

@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.plain;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
@@ -15,6 +16,7 @@ import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.ClientPort;
+import io.apexkv.sim.plan.ExtraWorkload;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
@@ -196,9 +198,17 @@ final class RawClient extends SimClient implements ClientPort {
       order.queued(client, sequence);
     }
     byte[] plain = RawFrames.request(request, sequence, ordered, readFlag(request));
-    world.clients().request(to, form.request(request, plain, placement));
+    world.clients().request(to, pipelined(form.request(request, plain, placement)));
     long patienceNanos = ordered ? LONG_PATIENCE_NANOS : PATIENCE_NANOS;
     world.after(patienceNanos, () -> loseIfUnanswered(to, sequence));
+  }
+
+  /** Asks for a receipt, if the plan and the request allow that. */
+  private byte[] pipelined(byte[] frame) {
+    ByteBuffer header = ByteBuffer.wrap(frame.clone());
+    ClientFrame.addFlag(header, 0, ClientFrame.FLAG_PIPELINED);
+    boolean asks = world.plan().workload().has(ExtraWorkload.RECEIPTS);
+    return asks && ClientFrame.flagsProblem(header, 0) == null ? header.array() : frame;
   }
 
   /**
@@ -273,6 +283,10 @@ final class RawClient extends SimClient implements ClientPort {
     int found = find(ClientFrame.sequence(answer, 0));
     if (found < 0) {
       throw new Violation("client-protocol", "an answer to no request of client " + client);
+    }
+    if (ClientFrame.command(answer, 0) == ClientAnswer.RECEIPT) {
+      journal.receipted(pending.get(found).operation);
+      return;
     }
     Pending answered = pending.remove(found);
     if (answered.ordered) {

@@ -1,0 +1,84 @@
+package io.apexkv.server.protocol.redis;
+
+import static io.apexkv.server.protocol.redis.RedisSocket.array;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Placement;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pipelines with a scripted kernel. Keys a and b are in different partitions. */
+class PipelineCodecTest {
+  private ScriptedConnection client = connect(RedisAtomicity.WHOLE);
+
+  private static ScriptedConnection connect(RedisAtomicity atomicity) {
+    return new ScriptedConnection(
+        new RedisPort(Placement.dealt(4), () -> 0, atomicity, () -> RedisNodeInfo.NONE));
+  }
+
+  private List<Integer> pending() {
+    return client.requests.stream().map(frame -> ClientFrame.command(frame, 0)).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SET a 1\r\nGET a\r\nDEL b\r\n", "SET a 1\nGET a\nDEL b\n"})
+  void anotherPartitionWaitsForAllReceipts(String commands) {
+    client.receive(commands);
+    assertEquals(List.of(ClientCommand.PUT, ClientCommand.GET), pending());
+    client.receipt(0);
+    assertEquals(2, pending().size());
+    client.receipt(1);
+    assertEquals(List.of(ClientCommand.PUT, ClientCommand.GET, ClientCommand.DEL), pending());
+    assertEquals("", client.replies());
+  }
+
+  @Test
+  void aLaterReceiptDoesNotStandForAnEarlierRequest() {
+    client.receive("GET a\r\nSET a 1\r\nDEL b\r\n");
+    client.receipt(1);
+    client.receipt(1);
+    assertEquals(List.of(ClientCommand.GET, ClientCommand.PUT), pending());
+  }
+
+  @Test
+  void aPartitionThatIsDownFailsOnlyItsOwnCommands() {
+    client.receive("SET a 1\r\nSET b 1\r\n");
+    client.error("NO_LEADER: none");
+    client.answer(ClientAnswer.OK);
+    assertEquals("-ERR NO_LEADER: none\r\n+OK\r\n", client.replies());
+  }
+
+  /** Requests that are in flight together share a log write. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"EXPIRE K 9", "PERSIST K", "APPEND K x", "INCR K", "GETEX K EX 9", "SETNX K x"})
+  void noWriteWaitsForAnAnswer(String command) {
+    client.receive(
+        (command.replace("K", "a") + "\r\n" + command.replace("K", "b") + "\r\n").repeat(50));
+    for (int i = 0; i < 100; i++) {
+      assertEquals(i + 1, pending().size());
+      assertEquals(ClientFrame.FLAG_PIPELINED, ClientFrame.flags(client.requests.getLast(), 0));
+      client.receipt(i);
+    }
+  }
+
+  @Test
+  void commandsThatReadFirstShareATransaction() {
+    client.receive(array("INCRBYFLOAT", "{a}1", "1") + array("SETRANGE", "{a}2", "0", "x"));
+    client.error("UNKNOWN: lost");
+    assertEquals("-UNKNOWN lost\r\n".repeat(2), client.replies());
+    assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void aCacheWaitsForNoReceipt() {
+    client = connect(RedisAtomicity.PARTITION);
+    client.receive("SET a 1\r\nSET b 1\r\n");
+    assertEquals(List.of(ClientCommand.PUT, ClientCommand.PUT), pending());
+  }
+}
