@@ -147,7 +147,13 @@ public final class DialogueDriver {
                   left -> left.equals(ApexClient.FOREVER) ? "FOREVER" : "NUMBER " + left.toMillis())
               .orElse("NOT_FOUND");
       case "TXN" -> transact(rest);
-      case "SCAN" -> scan(client::scan, client::keys, rest);
+      case "SCAN" ->
+          rest.contains("atomic")
+              ? scan(
+                  which -> client.scanAtomic(which).stream(),
+                  which -> client.scanAtomic(which.keysOnly()).stream().map(KeyValue::key),
+                  rest)
+              : scan(client::scan, client::keys, rest);
       case "SCAN_IN" ->
           scan(
               client.keyspace(key)::scan, client.keyspace(key)::keys, rest.subList(1, rest.size()));

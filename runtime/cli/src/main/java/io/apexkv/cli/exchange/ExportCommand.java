@@ -232,7 +232,7 @@ public final class ExportCommand extends ApexCommand {
         if (hasBar && line.moves()) {
           run.beginCounting(keyspaces);
         }
-        run.run(keyspaces, settings);
+        run.run(keyspaces, map.keyspaces());
         return run;
       }
     }

@@ -5,7 +5,9 @@ import io.apexkv.client.FailedException;
 import io.apexkv.client.core.AtomicPage;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.LockQueue;
@@ -69,16 +71,12 @@ final class Exporter {
         : client.keyspace(keyspace).scan(which);
   }
 
-  /**
-   * Writes and commits all lines.
-   *
-   * @param settings of the quorum keyspaces, by name
-   */
-  void run(List<String> keyspaces, Map<String, KeyspaceSettings> settings) throws IOException {
+  /** Writes and commits all lines. */
+  void run(List<String> keyspaces, KeyspaceTable quorumKeyspaces) throws IOException {
     output.write(ExportFormat.begin());
     for (String name : keyspaces) {
       long before = keys;
-      KeyspaceSettings quorum = settings.get(name);
+      Keyspace quorum = quorumKeyspaces.named(name);
       if (quorum == null) {
         writeDefault();
       } else {
@@ -152,12 +150,13 @@ final class Exporter {
         && !queue.isEmpty();
   }
 
-  private void writeQuorum(KeyspaceSettings settings) throws IOException {
-    output.write(ExportFormat.keyspace(settings));
-    Iterator<KeyValue> scanned = scan(settings.name(), scan).iterator();
+  private void writeQuorum(Keyspace keyspace) throws IOException {
+    output.write(ExportFormat.keyspace(keyspace.settings()));
+    Iterator<KeyValue> scanned =
+        client.keyspace(keyspace.name()).scan(scan, keyspace.id()).iterator();
     while (scanned.hasNext()) {
       KeyValue next = scanned.next();
-      write(new PortableEntry(settings.name(), next.key(), next.value(), null));
+      write(new PortableEntry(keyspace.name(), next.key(), next.value(), null));
     }
   }
 
