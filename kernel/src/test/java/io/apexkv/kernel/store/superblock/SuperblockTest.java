@@ -1,12 +1,15 @@
 package io.apexkv.kernel.store.superblock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Nullable;
@@ -41,6 +44,17 @@ class SuperblockTest {
           List.of(new HardState(1, 7, 2), new HardState(3, 9, 0)),
           LogMetadata.NONE,
           DirectoryLineage.NONE);
+
+  @Test
+  void onlyANewClusterAwaitsItsFoundingAlsoAfterABoot() {
+    ClusterId cluster = new ClusterId(1, 2);
+    assertTrue(
+        Superblock.ofNewCluster(cluster, 1, 2).booted(1, DurabilityMode.DURABLE).awaitsFounding());
+    // An older directory without a map looks like this, once a boot has lifted it.
+    assertFalse(
+        Superblock.formatted(cluster, 1, 2).booted(1, DurabilityMode.DURABLE).awaitsFounding());
+    assertFalse(Superblock.joined(cluster, 4, 2).awaitsFounding());
+  }
 
   @Test
   void theIndexOfARestrictionComesBack() {
