@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Measures concurrent cross-partition reads, and the goodput of five workloads under overload. */
+/** Measures the goodput of five workloads under overload. */
 public final class ContentionBenchmark {
 
   private static final int NODES = 3;
