@@ -6,6 +6,9 @@
 (* The leader's replica has the committed state. A deposed leader keeps its *)
 (* old state and read set, and still answers COLLECT. To lead again, it     *)
 (* applies the entries that it missed, or installs a snapshot.              *)
+(*                                                                          *)
+(* With IsCut, the read set is a span around the key. It ignores expiry,    *)
+(* and the result is the state at each VALIDATE.                            *)
 \* Each value of Bug breaks one rule:
 \*  - NoBarrier (with four writes): Validation begins after all partitions are collected.
 \*  - ComparesValues (with four writes), ValidateIgnoresIntent, IgnoresExpiry: Any write, intent
@@ -13,8 +16,9 @@
 \*  - SkipsReadIndex: Only a confirmed leader validates.
 \*  - IgnoresEpoch: A snapshot ends all read sets.
 \*  - IgnoresRound: A read set validates only the pages that it returned.
+\*  - SpanIgnoresInserts, SpanIgnoresDeletes (in a cut): Any write invalidates a span.
 EXTENDS Naturals
-CONSTANTS MaxWrites, MaxElections, Bug
+CONSTANTS MaxWrites, MaxElections, IsCut, Bug
 
 Parts == {1, 2}
 Nodes == {1, 2}
@@ -50,9 +54,13 @@ Init ==
 
 TakeEffect(new) == truth' = new /\ seen' = IF seen = {} THEN {} ELSE seen \cup {new}
 
+Misses(p, v) ==
+  \/ Bug = "SpanIgnoresInserts" /\ value[p][leader[p]] = Absent
+  \/ Bug = "SpanIgnoresDeletes" /\ v = Absent
+
 Store(p, v) ==
   /\ value' = [value EXCEPT ![p][leader[p]] = v]
-  /\ set' = [set EXCEPT ![p][leader[p]].changed = set[p][leader[p]].open]
+  /\ set' = [set EXCEPT ![p][leader[p]].changed = @ \/ (set[p][leader[p]].open /\ ~Misses(p, v))]
   /\ missed' = [missed EXCEPT ![p] = p = 1]
 
 Write(p) ==
@@ -114,9 +122,10 @@ Validate(p, n) ==
   /\ set[p][n].mine \/ Bug = "IgnoresRound"
   /\ IF Bug = "ComparesValues" THEN result[p] = value[p][n] ELSE ~set[p][n].changed
   /\ p \notin intent \/ Bug = "ValidateIgnoresIntent"
-  /\ ~(result[p] = Expiring /\ value[p][n] = Absent) \/ Bug = "IgnoresExpiry"
+  /\ ~(result[p] = Expiring /\ value[p][n] = Absent) \/ IsCut \/ Bug = "IgnoresExpiry"
   /\ valid' = valid \cup {p}
-  /\ UNCHANGED <<value, leader, missed, intent, txn, truth, seen, set, result, writes, elections>>
+  /\ result' = IF IsCut THEN [result EXCEPT ![p] = value[p][n]] ELSE result
+  /\ UNCHANGED <<value, leader, missed, intent, txn, truth, seen, set, writes, elections>>
 
 Next ==
   /\ valid # Parts
@@ -127,6 +136,8 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
+Shown(state) == [p \in Parts |-> IF IsCut /\ state[p] = Expiring THEN Absent ELSE state[p]]
+
 \* Without a bug, seen begins only at the last COLLECT, which is stricter and saves states.
-OneInstant == valid = Parts => result \in seen
+OneInstant == valid = Parts => Shown(result) \in {Shown(state) : state \in seen}
 =============================================================================

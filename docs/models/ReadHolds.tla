@@ -2,10 +2,12 @@
 (* Progress of a reader beside writers, which all repeat forever. Each       *)
 (* partition has one key. Writers lock in ascending order, and queue. The    *)
 (* reader has had a conflict, so it holds its keys. There are no timeouts.   *)
+(* As a cut must, it holds them only in its turn, and then rests.            *)
 \* Each value of Bug breaks one rule:
 \*  - NoHolds, NeverYields, AlwaysYields: A read holds its keys, and yields only above an
 \*    intent.
 \*  - WaitsForLaterHolds: A delayed writer passes later holds.
+\*  - TurnsOfLeaders: One coordinator begins and ends the turn in all partitions.
 EXTENDS Naturals, Sequences
 CONSTANTS Bug
 
@@ -19,15 +21,16 @@ VARIABLES
   queue,    \* by partition: the writers that wait
   senior,   \* the waiting writers that pass the current hold
   hold,     \* by partition: "none", "yielding" or "firm"
+  turn,     \* the partitions in which the reader may hold its key
   fresh,    \* the partitions whose collected key is unchanged
   locked    \* the partitions in which the reader's last step met an intent
-vars == <<locks, queue, senior, hold, fresh, locked>>
+vars == <<locks, queue, senior, hold, turn, fresh, locked>>
 
 Init ==
   /\ locks = [w \in Writers |-> 0]
   /\ queue = [p \in 0..2 |-> <<>>]
   /\ hold = [p \in 0..2 |-> "none"]
-  /\ senior = {} /\ fresh = {} /\ locked = {}
+  /\ senior = {} /\ turn = {} /\ fresh = {} /\ locked = {}
 
 Range(s) == {s[i] : i \in DOMAIN s}
 IsLocked(p) == \E w \in Writers : \E i \in 1..locks[w] : Keys[w][i] = p
@@ -36,7 +39,7 @@ NextKey(w) == Keys[w][locks[w] + 1]
 Arrive(w) ==
   /\ locks[w] < 2 /\ w \notin Range(queue[NextKey(w)])
   /\ queue' = [queue EXCEPT ![NextKey(w)] = Append(@, w)]
-  /\ UNCHANGED <<locks, senior, hold, fresh, locked>>
+  /\ UNCHANGED <<locks, senior, hold, turn, fresh, locked>>
 
 Passes(w, p) ==
   \/ hold[p] = "none"
@@ -49,14 +52,14 @@ Lock(p) ==
   /\ locks' = [locks EXCEPT ![w] = @ + 1]
   /\ queue' = [queue EXCEPT ![p] = Tail(@)]
   /\ senior' = senior \ {w} /\ fresh' = fresh \ {p}
-  /\ UNCHANGED <<hold, locked>>
+  /\ UNCHANGED <<hold, turn, locked>>
 
 Commit(w) ==
   /\ locks[w] = 2 /\ locks' = [locks EXCEPT ![w] = 0]
-  /\ UNCHANGED <<queue, senior, hold, fresh, locked>>
+  /\ UNCHANGED <<queue, senior, hold, turn, fresh, locked>>
 
 Mode(p) ==
-  CASE Bug = "NoHolds" -> "none"
+  CASE Bug = "NoHolds" \/ p \notin turn -> "none"
     [] Bug = "NeverYields" -> "firm"
     [] Bug = "AlwaysYields" -> "yielding"
     [] OTHER -> IF \E q \in locked : q < p THEN "yielding" ELSE "firm"
@@ -65,11 +68,18 @@ Collect(p) ==
   /\ hold' = [hold EXCEPT ![p] = Mode(p)]
   /\ locked' = IF IsLocked(p) THEN locked \cup {p} ELSE locked \ {p}
   /\ fresh' = IF IsLocked(p) THEN fresh ELSE fresh \cup {p}
-  /\ UNCHANGED <<locks, queue, senior>>
+  /\ UNCHANGED <<locks, queue, senior, turn>>
+
+\* A leader with its own turns may have to rest before another leader's turn begins.
+BeginTurn(p) ==
+  /\ p \notin turn
+  /\ turn' = IF Bug = "TurnsOfLeaders" THEN {p} ELSE Parts
+  /\ hold' = [q \in 0..2 |-> "none"]
+  /\ UNCHANGED <<locks, queue, senior, fresh, locked>>
 
 \* The writers that this read has delayed pass the next one, which may begin at once.
 Validate ==
-  /\ fresh = Parts /\ fresh' = {}
+  /\ fresh = Parts /\ fresh' = {} /\ turn' = {}
   /\ hold' = [p \in 0..2 |-> "none"]
   /\ senior' = UNION {Range(queue[p]) : p \in Parts}
   /\ UNCHANGED <<locks, queue, locked>>
@@ -77,13 +87,13 @@ Validate ==
 Next ==
   \/ Validate
   \/ \E w \in Writers : Arrive(w) \/ Commit(w)
-  \/ \E p \in 0..2 : Lock(p) \/ (p \in Parts /\ Collect(p))
+  \/ \E p \in 0..2 : Lock(p) \/ (p \in Parts /\ (Collect(p) \/ BeginTurn(p)))
 
 Spec ==
   /\ Init /\ [][Next]_vars /\ WF_vars(Validate)
   /\ \A w \in Writers : WF_vars(Arrive(w) \/ Commit(w))
   /\ \A p \in 0..2 : WF_vars(Lock(p))
-  /\ \A p \in Parts : WF_vars(Collect(p))
+  /\ \A p \in Parts : WF_vars(Collect(p)) /\ WF_vars(BeginTurn(p))
 
 NobodyStarves == []<><<Validate>>_vars /\ \A w \in Writers : []<><<Commit(w)>>_vars
 ==============================================================================

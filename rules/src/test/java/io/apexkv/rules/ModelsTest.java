@@ -186,6 +186,19 @@ class ModelsTest {
   }
 
   @Test
+  void aValidatedCutShowsTheWritesOfOneInstant() throws Exception {
+    check(READS, 0, "No error has been found", "IsCut = TRUE");
+    check(READS, 0, "No error has been found", "IsCut = TRUE", "MaxWrites = 4", "MaxElections = 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SpanIgnoresInserts", "SpanIgnoresDeletes", "ValidateIgnoresIntent"})
+  void eachBugOfCutsIsFound(String name) throws Exception {
+    String says = "OneInstant is violated";
+    check(READS, VIOLATED, says, bug(name), "IsCut = TRUE", "MaxWrites = 4", "MaxElections = 0");
+  }
+
+  @Test
   void aWideReadShowsExpiriesBetweenTheSameWrites() throws Exception {
     check(EXPIRY, 0, "No error has been found", bug("none"));
   }
@@ -202,7 +215,8 @@ class ModelsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"NoHolds", "NeverYields", "AlwaysYields", "WaitsForLaterHolds"})
+  @ValueSource(
+      strings = {"NoHolds", "NeverYields", "AlwaysYields", "WaitsForLaterHolds", "TurnsOfLeaders"})
   void eachBugOfHoldsIsFound(String name) throws Exception {
     check(HOLDS, STARVED, "Temporal properties were violated", bug(name));
   }

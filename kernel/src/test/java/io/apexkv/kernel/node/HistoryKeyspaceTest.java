@@ -38,6 +38,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keyspaces with history in planned situations. */
@@ -477,8 +478,10 @@ final class HistoryKeyspaceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 3000})
-  void otherKeysAreCountedOnceWhileTheyChange(int valueBytes) {
+  @CsvSource({"0, false", "3000, false", "3000, true"})
+  void otherKeysAreCountedOnceWhileTheyChange(int valueBytes, boolean countsAll) {
+    int command = countsAll ? ClientCommand.COUNT_ALL : ClientCommand.COUNT_KEYS;
+    Payload payload = countsAll ? new Payload() : new Payload().u64(1);
     restartWith(Knobs.DEFAULT.with(Knob.RANGE_PAGE_KEYS, 8));
     MiniServer leader = cluster.elect(1);
     MiniClient client = history.client;
@@ -495,7 +498,7 @@ final class HistoryKeyspaceTest {
         client.write(key, "");
       }
       leader.tableReadsHeld = true;
-      client.send(ClientCommand.COUNT_KEYS, new Payload().u64(1));
+      client.send(command, payload);
       isCounted = ClientFrame.command(client.frame(), 0) == ClientAnswer.INDEX;
       changing.forEach(client::delete);
       cluster.run(10);
@@ -506,7 +509,7 @@ final class HistoryKeyspaceTest {
     MiniTransaction.run(client, "PUT new 1; PUT newer 1; PUT k11 1; DEL k10; DEL none");
     fill(4, 0);
     leader.tableReadsHeld = true;
-    client.send(ClientCommand.COUNT_KEYS, new Payload().u64(1));
+    client.send(command, payload);
     assertEquals(62, client.frame().getLong(ClientFrame.HEADER_BYTES));
   }
 

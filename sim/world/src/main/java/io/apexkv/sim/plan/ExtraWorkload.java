@@ -34,6 +34,8 @@ public enum ExtraWorkload {
   CROSS_PARTITION,
   /** A client runs atomic scans beside a writer. Its feature adds this to some plans. */
   ATOMIC_SCANS,
+  /** Clients count all keys beside cross-partition transactions. */
+  COUNTS,
   /** The second quorum keyspace is sloppy, and leaves a server free to keep hints. */
   HINTS,
   /** Ordered requests ask for receipts, as those of the Redis port do. */

@@ -80,7 +80,8 @@ class EverythingIsSentTest {
     small(SwarmOption.CROSS_PARTITION)
         .filter(plan -> plan.cluster().groups() == 2)
         .limit(MAX_RUNS)
-        .takeWhile(plan -> unused.contains("command LONG_READ"))
+        .takeWhile(
+            plan -> unused.contains("command LONG_READ") || unused.contains("command COUNT_ALL"))
         .forEach(this::run);
     fitting(SwarmOption.LOST_MAJORITY, SwarmOption.KEYSPACES).limit(1).forEach(this::run);
     fitting(SwarmOption.HISTORY).limit(1).forEach(this::run);

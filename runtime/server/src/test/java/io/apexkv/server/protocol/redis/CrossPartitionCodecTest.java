@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.server.access.PeerPortRisk;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -69,6 +71,39 @@ class CrossPartitionCodecTest {
         List.of(),
         "",
         PeerPortRisk.NONE);
+  }
+
+  private static byte[] count(long keys) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(keys).array();
+  }
+
+  @Test
+  void dbsizeIsOneCountOrAnError() {
+    client.receive("DBSIZE\r\n");
+    client.error(ErrorCause.MAP_LOADING.message());
+    client.answer(ClientAnswer.NOT_FOUND);
+    assertEquals(List.of(ClientCommand.COUNT_ALL), pending());
+    client.answer(ClientAnswer.INDEX, count(7));
+    assertEquals(":7\r\n", client.replies());
+    client.receive("DBSIZE\r\n");
+    client.error("BUSY: no moment");
+    assertEquals(List.of(), pending());
+    assertTrue(client.replies().endsWith("-ERR BUSY: no moment\r\n"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(RedisAtomicity.class)
+  void dbsizeAsksEachPartitionAtLevelFourOrIfThatIsWanted(RedisAtomicity atomicity) {
+    client = connect(atomicity);
+    client.receive("DBSIZE\r\n");
+    if (atomicity == RedisAtomicity.WHOLE) {
+      client.error(FeatureGate.SPAN_READS.refusal());
+    }
+    for (int partition = 0; partition < 4; partition++) {
+      assertEquals(List.of(ClientCommand.COUNT_KEYS), pending());
+      client.answer(ClientAnswer.INDEX, count(2));
+    }
+    assertEquals(":8\r\n", client.replies());
   }
 
   private List<Integer> pending() {

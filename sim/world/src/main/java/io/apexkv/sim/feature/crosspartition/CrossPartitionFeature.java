@@ -5,6 +5,7 @@ import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -47,6 +48,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
               "serializable",
               Bank.NAME,
               NAME,
+              MovingKeys.NAME,
               NEVER_EARLY,
               NO_ORPHANS,
               HotKeys.NAME)
@@ -93,6 +95,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     List<ExtraWorkload> activities = new ArrayList<>(plan.workload().activities());
     activities.add(ExtraWorkload.CROSS_PARTITION);
     activities.add(ExtraWorkload.LEASES_ACROSS);
+    activities.add(ExtraWorkload.COUNTS);
     return plan.cluster().groups() == 1
         ? plan
         : plan.with(plan.cluster(), plan.workload().withActivities(activities).slower(2));
@@ -138,6 +141,11 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     }
     if (isEnabled(world) && !cluster.hasFewChunks()) {
       ReadProgress.check(context, bank);
+      if (context.plan().workload().has(ExtraWorkload.COUNTS)
+          && !mayReject
+          && world.newestMap().allows(FeatureGate.SPAN_READS)) {
+        new MovingKeys(context).run();
+      }
     }
     context.await(TIMEOUT_NANOS, STEP_NANOS, this::leftover);
     context.await(TIMEOUT_NANOS, STEP_NANOS, this::orphan);

@@ -24,12 +24,21 @@ final class ReadProgress {
     }
     clients.forEach(HotKeyClient::start);
     for (int round = 0; round < SUCCESSES; round++) {
-      clients.forEach(HotKeyClient::resetSuccesses);
-      context.await(
-          CrossPartitionFeature.TIMEOUT_NANOS,
-          CrossPartitionFeature.STEP_NANOS,
-          () -> starvation(clients));
+      awaitRound(context, clients);
     }
+    stop(context, clients);
+  }
+
+  /** Waits until each client has finished another transaction. */
+  static void awaitRound(RunContext context, List<HotKeyClient> clients) {
+    clients.forEach(HotKeyClient::resetSuccesses);
+    context.await(
+        CrossPartitionFeature.TIMEOUT_NANOS,
+        CrossPartitionFeature.STEP_NANOS,
+        () -> starvation(clients));
+  }
+
+  static void stop(RunContext context, List<HotKeyClient> clients) {
     clients.forEach(HotKeyClient::stop);
     context.await(
         CrossPartitionFeature.TIMEOUT_NANOS,
