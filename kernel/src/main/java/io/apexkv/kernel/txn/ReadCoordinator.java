@@ -22,6 +22,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ReadStep;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -157,6 +158,9 @@ public final class ReadCoordinator {
   private @Nullable String rejectionReason(Request request) {
     if (life.state() == NodeState.STOPPING) {
       return life.refusal();
+    }
+    if (!life.isRecovered()) {
+      return ErrorCause.MAP_LOADING.message(); // no timer runs yet; the Redis port retries BUSY
     }
     boolean hasHeap = config.knobs().allows(Knob.READ_PLAN_BYTES, planBytes);
     return hasHeap && admission.hasRoom(request) ? null : OVERLOADED;

@@ -151,6 +151,20 @@ final class CrossPartitionReadTest {
   }
 
   @Test
+  void aNodeThatReadsItsLogBeginsNoRead() {
+    MiniServer server = cluster.server(1);
+    server.diskHeld = true;
+    server.boot();
+    MiniClient client = MiniClient.ordered(cluster, server, ++lastConnection);
+    MiniTransaction.send(client, keys("GET $1; GET $2"));
+    cluster.run(100);
+    assertEquals(Long.MAX_VALUE, server.kernel.nextDeadlineNanos());
+    assertBegins("BUSY", MiniTransaction.answer(client));
+    server.diskHeld = false;
+    cluster.restart(server);
+  }
+
+  @Test
   void readersNeedNoDiskAndDoNotWaitForEachOther() {
     run("PUT $1 a");
     run("GRANT $2 leased #90000");
