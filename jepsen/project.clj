@@ -6,7 +6,8 @@
   ;; ./mvnw -Dfast -pl clients/java -am install
   :dependencies [[org.clojure/clojure "1.12.8"]
                  [jepsen "0.3.17"]
-                 [io.etcd/jetcd-core "0.8.7"]]
+                 [io.etcd/jetcd-core "0.8.7"]
+                 [redis.clients/jedis "8.0.2"]]
   ;; ./run disables this profile, and uses the checkout's client.
   :profiles {:provided {:dependencies [[io.apexkv/apexkv-client "0.4.0"]]}}
   :source-paths ["src"]

@@ -77,6 +77,7 @@ jobs:
           - --workload list-append --nemesis membership,partition
           - --workload list-append --nemesis partition,kill,pause --etcd
           - --workload list-append --nemesis partition,kill,pause --groups 4
+          - --workload batch --nemesis partition,kill,pause --groups 4
           - --workload lock --nemesis partition,kill,pause
           - --workload watch --nemesis partition,kill
           - --workload keyspace --nemesis partition

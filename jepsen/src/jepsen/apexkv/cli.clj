@@ -12,7 +12,8 @@
                            [local :as local]
                            [nemesis :as nemesis]
                            [options :as options]]
-            [jepsen.apexkv.workload [counter :as counter]
+            [jepsen.apexkv.workload [batch :as batch]
+                                    [counter :as counter]
                                     [keyspace :as keyspace]
                                     [list-append :as list-append]
                                     [lock :as lock]
@@ -32,6 +33,7 @@
    "counter"     counter/workload
    "unique-ids"  unique-ids/workload
    "list-append" list-append/workload
+   "batch"       batch/workload
    "lock"        lock/workload
    "watch"       watch/workload
    "keyspace"    keyspace/workload})

@@ -146,11 +146,7 @@
   (resume! [_ _ _] (script! scripts/resume))
 
   db/Primary
-  (setup-primary! [_ test node]
-    (when (:groups test)
-      (util/await-fn #(apex! test [:server :policy :--cross-partition-transactions
-                                   :--servers (str (client/address test node) ":" hosts/port)])
-                     {:log-message "enabling cross-partition transactions", :retry-interval 1000, :timeout 60000})))
+  (setup-primary! [_ _ _])
   (primaries [_ test]
     (->> (:nodes test)
          (util/real-pmap (fn [node] (when (:leads? (describe test node)) node)))

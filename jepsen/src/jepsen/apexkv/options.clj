@@ -11,6 +11,7 @@
     "counter"     "counters incremented by compare-and-set: is every increment there exactly once?"
     "unique-ids"  "ids drawn from a counter: is none given out twice?"
     "list-append" "appends to lists and reads of them: is the history strictly serializable?"
+    "batch"       "registers of 400 keys, written by MSET and read whole: is every read of one moment, and linearizable?"
     "lock"        "a counter that a lock protects: one holder at a time, and no write with an old token?"
     "watch"       "writes under a watched prefix: does every change come, in order and once?"
     "keyspace"    "a sloppy keyspace that is cut in two: do both sides take writes, and do the copies end with the newest?"))
@@ -98,7 +99,7 @@
   [["-w" "--workload NAME" (str "What clients do: " (str/join ", " (keys workloads)) ".")
     :default "register"
     :validate [workloads (str "Must be one of " (str/join ", " (keys workloads)))]]
-   [nil "--groups N" "Spreads the keys of list-append over N partitions, without hash tags, and enables cross-partition transactions."
+   [nil "--groups N" "Spreads the keys of list-append or batch over N partitions, without hash tags."
     :parse-fn whole :validate [#(and % (<= 2 % 16)) "Must be a whole number from 2 to 16"]]])
 
 (defn url?
@@ -112,7 +113,7 @@
   (or (not= "keyspace" workload)
       (and (contains? faults :partition) (every? #{:partition :kill :pause} faults))))
 
-(def native-only "The workloads that can't run with --etcd." #{"keyspace" "lock"})
+(def native-only "The workloads that can't run with --etcd." #{"batch" "keyspace" "lock"})
 
 (defn problems
   "What is wrong with the options of a command taken together, as sentences. `file?` says whether there is a file of a name."
@@ -122,12 +123,12 @@
     (conj (str "--archive names no file: " archive "; ./apex dist makes one"))
     (nil? archive)
     (conj "--archive is missing: ./apex dist makes one")
-    (and client-bug (#{"keyspace" "list-append" "lock" "watch"} workload))
+    (and client-bug (#{"batch" "keyspace" "list-append" "lock" "watch"} workload))
     (conj (str "--client-bug needs a workload that writes by compare-and-set, which " workload " does not"))
     (and etcd (or client-bug (native-only workload)))
-    (conj "--etcd does not go with --client-bug, or with the workloads keyspace and lock: they need ApexKV's own client")
-    (and groups (or etcd (not= "list-append" workload)))
-    (conj "--groups needs --workload list-append, without --etcd")
+    (conj "--etcd does not go with --client-bug, or with the workloads batch, keyspace and lock: they need ApexKV's own client")
+    (and groups (or etcd (not (#{"batch" "list-append"} workload))))
+    (conj "--groups needs --workload list-append or batch, without --etcd")
     (not (suits? workload nemesis))
     (conj "--workload keyspace needs --nemesis partition; you can add kill and pause, but no other fault")
     (and local (:host-clock nemesis))

@@ -71,7 +71,7 @@
 
 (deftest pure-namespaces-need-nothing-that-is-not-there
   (doseq [library '[options outcomes final_reads store txn hosts grudges scripts evidence clocks absence membership fencing changes
-                    convergence corruption preload]
+                    batches convergence corruption preload]
           :let [file (io/file "src/jepsen/apexkv" (str library ".clj"))]
           [needed] (required (first (forms file)))]
     (is (or (ours? needed) (str/starts-with? (name needed) "clojure.")) (str library " needs " needed))))
