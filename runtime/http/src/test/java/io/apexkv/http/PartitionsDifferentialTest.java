@@ -1,0 +1,60 @@
+package io.apexkv.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.server.protocol.redis.RedisSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A seeded program makes every call of the Java client, Redis and HTTP, in a random order. It gets
+ * the same results on one partition and on sixteen, apart from versions. {@code
+ * -Dpartitions.seed=2} draws another program, and {@code -Dpartitions.rounds=20} a longer one.
+ */
+@Tag("full")
+class PartitionsDifferentialTest {
+
+  private static final long SEED = Long.getLong("partitions.seed", 1);
+  private static final int ROUNDS = Integer.getInteger("partitions.rounds", 3);
+
+  @TempDir Path folder;
+
+  @Test
+  void sixteenPartitionsGiveTheResultsOfOne() throws Exception {
+    List<String> one = run(1);
+    List<String> sixteen = run(16);
+    for (int i = 0; i < one.size(); i++) {
+      assertEquals(one.get(i), sixteen.get(i), "call " + i + " of seed " + SEED);
+      assertFalse(one.get(i).matches("(?s).*(BUSY|TIMEOUT|UNKNOWN|NO_LEADER).*"), one.get(i));
+    }
+  }
+
+  private List<String> run(int partitions) throws Exception {
+    Draws draws = new Draws(new Random(SEED));
+    List<String> results = new ArrayList<>();
+    try (NodeWithHttp node = NodeWithHttp.start(folder.resolve("on" + partitions), 1, partitions);
+        ApexClient client = ApexClient.connect("127.0.0.1:" + node.served().settings().port());
+        RedisSocket redis = new RedisSocket(node.served().settings().port())) {
+      results.add("keys: " + client.keys("").toList()); // waits for all leaders
+      List<Callable<String>> calls = new ArrayList<>(new JavaCalls(client, draws).all());
+      calls.addAll(new RedisCalls(redis, draws).all());
+      calls.addAll(new HttpCalls(node, draws).all());
+      for (int round = 0; round < ROUNDS; round++) {
+        Collections.shuffle(calls, draws.random());
+        for (Callable<String> call : calls) {
+          results.add(call.call());
+        }
+      }
+    }
+    return results;
+  }
+}
