@@ -112,6 +112,11 @@ public final class Answers {
     }
   }
 
+  /** Like {@link #begin}, and false if {@link #endRead} would refuse so many bytes. */
+  public boolean hasRoom(Request to, int bytes) {
+    return begin(to, bytes) && (!to.forwarded() || forwarded.hasRoom(to.peer(), bytes));
+  }
+
   /** Sends the answer to a read, whose payload was encoded after {@link #begin}. */
   public void endRead(Request to, int answer, int payloadBytes) {
     if (to.forwarded() && !forwarded.hasRoom(to.peer(), PAYLOAD + payloadBytes)) {

@@ -14,19 +14,23 @@ import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.ReplyQueue;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.Histories;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.txn.StepCalls;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.watch.WatchCursor;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.FeedStep;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.TxnStep;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -38,6 +42,9 @@ import java.util.function.BiConsumer;
  * Begins and ends watches, and sends their changes. Any replica serves them, because it applies
  * only committed entries. A node does not judge whether it is up to date: it tells how far it is,
  * and the client compares that with the leader's index.
+ *
+ * <p>A node that lacks the replica or the history has a {@link RelayedWatch}, which polls a {@link
+ * Feed} at the leader. Each <i>round</i> of the leader answers the polls that wait.
  */
 public final class WatchService implements CommandHandler {
 
@@ -47,23 +54,24 @@ public final class WatchService implements CommandHandler {
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
   private static final int ROWS = PAYLOAD + WatchFrames.HEAD_BYTES;
 
-  /** The watches of a connection, by the sequence of their WATCH. */
+  /** The answer to a poll is worth so many turns, because each costs a round trip. */
+  private static final int TURNS_OF_POLL = 8;
+
+  /** Clients leave a node whose progress is 500 ms old. */
+  private static final long LONGEST_ROUND_NANOS = 200_000_000;
+
+  /** The watches of a connection or a peer. */
   private static final class Owner {
-    /** A tree, because it shrinks, and because clients choose its keys. */
-    final TreeMap<Integer, WatchCursor> watches = new TreeMap<>();
+    /** By id. A tree, because it shrinks, and because clients choose its keys. */
+    final TreeMap<Long, Watch> watches = new TreeMap<>();
 
     int count;
-
-    /** For whom they count: the client of the first one. */
-    final int share;
-
-    Owner(int share) {
-      this.share = share;
-    }
   }
 
   private final Knobs knobs;
   private final int turnBytes;
+  private final int pollBytes;
+  private final long roundNanos;
   private final Admission admission;
   private final Config config;
   private final KernelClock clock;
@@ -72,13 +80,18 @@ public final class WatchService implements CommandHandler {
   private final ReplyQueue replies;
   private final Routes routes;
   private final Histories histories;
+  private final MapService maps;
+  private final StepCalls calls;
   private final Placement placement;
   private final ValueRef item = new ValueRef();
 
-  /** By connection: those that have watches. */
+  /** By origin: those that have watches. */
   private final LongMap<Owner> owners = new LongMap<>();
 
   private int count;
+
+  /** Never, unless there are relayed watches or feeds. */
+  private long roundAtNanos = Long.MAX_VALUE;
 
   /** The part of that count of each {@link Principal#quotaKey}. */
   private final LongLongMap countsOfShares = new LongLongMap(0);
@@ -91,9 +104,13 @@ public final class WatchService implements CommandHandler {
       Answers answers,
       ReplyQueue replies,
       Routes routes,
-      Histories histories) {
+      Histories histories,
+      MapService maps,
+      StepCalls calls) {
     knobs = config.knobs();
     turnBytes = knobs.get(Knob.WATCH_TURN_BYTES);
+    pollBytes = Math.min(TURNS_OF_POLL * turnBytes, config.limits().maxValueBytes());
+    roundNanos = Math.min(LONGEST_ROUND_NANOS, config.timing().patienceNanos() / 10);
     this.config = config;
     this.clock = clock;
     this.life = life;
@@ -102,11 +119,19 @@ public final class WatchService implements CommandHandler {
     this.replies = replies;
     this.routes = routes;
     this.histories = histories;
+    this.maps = maps;
+    this.calls = calls;
     placement = config.placement();
   }
 
   @Override
   public boolean handle(Request request, ByteBuffer frame, int offset, int frameBytes) {
+    if (request.command == ClientCommand.TXN_STEP
+        && request.forwarded()
+        && FeedStep.isAt(frame, offset, frameBytes)) {
+      answers.refuses(request, step(request, frame, offset, frameBytes));
+      return true;
+    }
     if (request.command != ClientCommand.WATCH
         && request.command != ClientCommand.WATCH_MORE
         && request.command != ClientCommand.UNWATCH) {
@@ -122,9 +147,17 @@ public final class WatchService implements CommandHandler {
     } else {
       refusal =
           switch (request.command) {
-            case ClientCommand.WATCH -> watch(request, frame, payload, length);
+            case ClientCommand.WATCH ->
+                watch(
+                    request,
+                    request.sequence,
+                    admission.quotaKeyOf(request),
+                    frame.slice(payload, length));
             case ClientCommand.WATCH_MORE -> more(request, frame, payload, length);
-            default -> unwatch(request, frame, payload, length);
+            default ->
+                length == 4
+                    ? unwatch(request, frame.getInt(payload))
+                    : "MALFORMED: UNWATCH has a payload of 4 bytes: watch";
           };
     }
     answers.refuses(request, refusal);
@@ -142,26 +175,45 @@ public final class WatchService implements CommandHandler {
     return null;
   }
 
-  private @Nullable String watch(Request request, ByteBuffer frame, int payload, int length) {
-    String refusal = WatchFrames.problem(frame, payload, length);
+  private @Nullable String step(Request request, ByteBuffer frame, int offset, int length) {
+    int step = TxnStep.step(frame, offset + TxnStep.ENTRY);
+    long id = TxnStep.id(frame, offset + TxnStep.ENTRY);
+    int number = frame.getInt(offset + FeedStep.NUMBER);
+    return switch (step) {
+      case FeedStep.OPEN ->
+          watch(request, id, number, frame.slice(offset + FeedStep.WATCH, length - FeedStep.WATCH));
+      case FeedStep.READ_CHANGES -> grant(request, id, number);
+      default -> unwatch(request, id);
+    };
+  }
+
+  /** Begins a client's watch or a peer's feed. The payload of the WATCH fills the buffer. */
+  private @Nullable String watch(Request request, long id, int share, ByteBuffer payload) {
+    String refusal = WatchFrames.problem(payload, 0, payload.capacity());
     if (refusal != null) {
       return refusal;
     }
-    long number = frame.getLong(payload + WatchFrames.GROUP);
+    long number = payload.getLong(WatchFrames.GROUP);
     GroupService group = routes.group(number);
     if (group == null) {
       return "WRONG_GROUP: this node has no group " + number;
     }
-    int options = frame.get(payload + WatchFrames.OPTIONS);
+    int options = payload.get(WatchFrames.OPTIONS);
     boolean isPrefix = (options & WatchFrames.PREFIX) != 0;
-    ByteBuffer key = frame.slice(payload + WatchFrames.KEY, WatchFrames.keyLength(frame, payload));
+    ByteBuffer key = payload.slice(WatchFrames.KEY, WatchFrames.keyLength(payload, 0));
     long groupOfKey = isPrefix ? number : placement.groupOf(key, 0, key.limit());
     if (groupOfKey != number) {
       return "WRONG_GROUP: the key is in group " + groupOfKey;
     }
-    refusal = obstacle(request, group.raft().view(), weight(key.limit()));
+    Watch.Slot slot = new Watch.Slot(request.origin, id, share, 1 + key.limit() / 128);
+    refusal = obstacle(slot);
     if (refusal != null) {
       return refusal;
+    }
+    if (group.raft().view().replica() == 0 || group.raft().view().isLoading()) {
+      return relays(request, slot, group, payload)
+          ? null
+          : "BUSY: this node has no replica of group " + number + ", or still loads it";
     }
     if (group.state().isChanging()) {
       return "BUSY: this node is in the middle of a long transaction; watch again";
@@ -176,7 +228,7 @@ public final class WatchService implements CommandHandler {
       return "BUSY: the watched prefixes of a group have at most 128 different lengths on a node";
     }
     histories.wantedHere(number);
-    long after = frame.getLong(payload + WatchFrames.AFTER);
+    long after = payload.getLong(WatchFrames.AFTER);
     if (after < group.version()) {
       if ((options & WatchFrames.FROM_NOW) != 0) {
         after = group.version();
@@ -191,19 +243,36 @@ public final class WatchService implements CommandHandler {
       }
     }
     if (after < history.floor()) {
-      answer(request, ClientAnswer.HISTORY_GONE, number, after, history.floor());
+      if (!relays(request, slot, group, payload)) {
+        Watch.answer(answers, request, ClientAnswer.HISTORY_GONE, history, after, history.floor());
+      }
       return null;
     }
     WatchCursor.Reader reader =
         new WatchCursor.Reader(
             request.origin,
-            request.sequence,
+            id,
             (options & WatchFrames.PREVIOUS) != 0,
-            WatchFrames.token(frame, payload));
-    WatchCursor watch = history.watch(reader, key, isPrefix, after);
-    add(watch, admission.quotaKeyOf(request));
-    grant(request, watch, frame.getInt(payload + WatchFrames.CREDIT));
+            WatchFrames.token(payload, 0));
+    WatchCursor cursor = history.watch(reader, key, isPrefix, after);
+    if (request.forwarded()) {
+      add(new Feed(slot, cursor, answers)).grant(request, 0);
+    } else {
+      add(new Watch.Local(slot, cursor, answers))
+          .grant(request, payload.getInt(WatchFrames.CREDIT));
+    }
     return null;
+  }
+
+  /** Lets the leader serve a client's watch, if that is possible. */
+  private boolean relays(Request request, Watch.Slot slot, GroupService group, ByteBuffer payload) {
+    if (request.forwarded()
+        || group.raft().isLeader()
+        || !maps.allows(FeatureGate.RELAYED_WATCHES)) {
+      return false;
+    }
+    add(new RelayedWatch(slot, group.raft(), calls, answers, this::remove)).open(request, payload);
+    return true;
   }
 
   /**
@@ -216,28 +285,25 @@ public final class WatchService implements CommandHandler {
   }
 
   /** Why this node takes no watch now; null if it does. */
-  private @Nullable String obstacle(Request request, GroupView view, int weight) {
-    Owner owner = owners.get(request.origin);
-    if (owner != null && owner.watches.containsKey(request.sequence)) {
+  private @Nullable String obstacle(Watch.Slot slot) {
+    Owner owner = owners.get(slot.origin());
+    if (owner != null && owner.watches.containsKey(slot.id())) {
       return "MALFORMED: this connection has a watch with this sequence already";
     }
     if (!life.isServing()) {
       return life.refusal();
     }
-    if (view.replica() == 0 || view.isLoading()) {
-      return "BUSY: this node has no replica of group " + view.group() + ", or still loads it";
-    }
     int maxOfNode = knobs.get(Knob.NODE_WATCHES);
     int maxOfConnection = maxOfNode / 4;
-    if (owner != null && owner.count + weight > maxOfConnection) {
+    if (owner != null && slot.origin() > 0 && owner.count + slot.weight() > maxOfConnection) {
       knobs.reached(Knob.NODE_WATCHES);
       return "BUSY: a connection has at most " + maxOfConnection + " watches; end some";
     }
-    int share = admission.quotaKeyOf(request);
+    int share = slot.share();
     if (Principal.isQuotaReached(share, countsOfShares.get(share), maxOfNode - count)) {
       return "BUSY: this caller has its share of the node's watches; end some, or ask another node";
     }
-    return !knobs.allows(Knob.NODE_WATCHES, count + weight - 1)
+    return !knobs.allows(Knob.NODE_WATCHES, count + slot.weight() - 1)
         ? "BUSY: a node has at most " + maxOfNode + " watches; ask another one"
         : null;
   }
@@ -246,20 +312,20 @@ public final class WatchService implements CommandHandler {
     if (length != 8) {
       return "MALFORMED: WATCH_MORE has a payload of 8 bytes: watch and credit";
     }
-    int creditBytes = frame.getInt(payload + 4);
+    return grant(request, frame.getInt(payload), frame.getInt(payload + 4));
+  }
+
+  private @Nullable String grant(Request request, long id, int creditBytes) {
     String refusal = WatchFrames.creditProblem(creditBytes);
-    WatchCursor watch = refusal == null ? find(request, frame.getInt(payload)) : null;
+    Watch watch = refusal == null ? find(request, id) : null;
     if (watch != null) {
-      grant(request, watch, creditBytes);
+      watch.grant(request, creditBytes);
     }
     return refusal;
   }
 
-  private @Nullable String unwatch(Request request, ByteBuffer frame, int payload, int length) {
-    if (length != 4) {
-      return "MALFORMED: UNWATCH has a payload of 4 bytes: watch";
-    }
-    WatchCursor watch = find(request, frame.getInt(payload));
+  private @Nullable String unwatch(Request request, long id) {
+    Watch watch = find(request, id);
     if (watch != null) {
       remove(watch);
       answers.empty(request, ClientAnswer.OK);
@@ -267,61 +333,54 @@ public final class WatchService implements CommandHandler {
     return null;
   }
 
-  /** A watch of the request's connection; if there is none, the request is answered. */
-  private @Nullable WatchCursor find(Request request, int sequence) {
+  /** A watch of the request's origin; if there is none, the request is answered. */
+  private @Nullable Watch find(Request request, long id) {
     Owner owner = owners.get(request.origin);
-    WatchCursor watch = owner == null ? null : owner.watches.get(sequence);
+    Watch watch = owner == null ? null : owner.watches.get(id);
     if (watch == null) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
     }
     return watch;
   }
 
-  private void grant(Request request, WatchCursor watch, int creditBytes) {
-    watch.grant(creditBytes);
-    GroupHistory history = watch.history();
-    answer(request, ClientAnswer.CHANGES, history.group(), watch.complete(), history.applied());
+  private Watch watchOf(WatchCursor cursor) {
+    Owner owner = Objects.requireNonNull(owners.get(cursor.reader().connection()));
+    return Objects.requireNonNull(owner.watches.get(cursor.reader().sequence()));
   }
 
-  private void answer(Request to, int code, long group, long complete, long last) {
-    answers.encoded(
-        to,
-        code,
-        WatchFrames.HEAD_BYTES,
-        (buffer, at) -> WatchFrames.putHead(buffer, at, group, complete, last));
-  }
-
-  private static int weight(int keyLength) {
-    return 1 + keyLength / 128;
-  }
-
-  private void add(WatchCursor watch, int share) {
-    Owner owner = owners.get(watch.reader().connection());
+  private <T extends Watch> T add(T watch) {
+    Watch.Slot slot = watch.slot();
+    Owner owner = owners.get(slot.origin());
     if (owner == null) {
-      owner = new Owner(share);
-      owners.put(watch.reader().connection(), owner);
+      owner = new Owner();
+      owners.put(slot.origin(), owner);
     }
-    owner.watches.put(watch.reader().sequence(), watch);
-    count(owner, weight(watch.keyLength()));
+    owner.watches.put(slot.id(), watch);
+    count(owner, slot.share(), slot.weight());
+    if (!(watch instanceof Watch.Local)) {
+      needRound();
+    }
+    return watch;
   }
 
-  private void count(Owner owner, int weight) {
+  private void count(Owner owner, int share, int weight) {
     owner.count += weight;
     count += weight;
-    long ofShare = countsOfShares.remove(owner.share) + weight;
+    long ofShare = countsOfShares.remove(share) + weight;
     if (ofShare > 0) {
-      countsOfShares.put(owner.share, ofShare);
+      countsOfShares.put(share, ofShare);
     }
   }
 
-  private void remove(WatchCursor watch) {
-    Owner owner = Objects.requireNonNull(owners.get(watch.reader().connection()));
-    owner.watches.remove(watch.reader().sequence());
-    count(owner, -weight(watch.keyLength()));
+  private void remove(Watch watch) {
+    Watch.Slot slot = watch.slot();
+    Owner owner = Objects.requireNonNull(owners.get(slot.origin()));
+    owner.watches.remove(slot.id());
+    count(owner, slot.share(), -slot.weight());
     if (owner.count == 0) {
-      owners.remove(watch.reader().connection());
+      owners.remove(slot.origin());
     }
-    watch.history().remove(watch);
+    watch.close();
   }
 
   boolean hasAny(long connection) {
@@ -343,11 +402,41 @@ public final class WatchService implements CommandHandler {
     while (!histories.ready.isEmpty()
         && knobs.hasLeft(Knob.WATCH_FLUSH_BYTES, budgetBytes)
         && replies.hasRoom(ROWS + turnBytes)) {
-      budgetBytes -= TURN_COST_BYTES + turn(Objects.requireNonNull(histories.ready.next()));
+      WatchCursor watch = Objects.requireNonNull(histories.ready.next());
+      int bytes =
+          watch.reader().connection() < 0 ? ((Feed) watchOf(watch)).read(pollBytes) : turn(watch);
+      budgetBytes -= TURN_COST_BYTES + bytes + watch.workBytes();
+      if (watch.end() != null) {
+        remove(watchOf(watch));
+      }
+    }
+    if (clock.nowNanos() >= roundAtNanos) {
+      endRound();
     }
   }
 
-  /** Returns the work, in bytes. */
+  private void needRound() {
+    roundAtNanos = Math.min(roundAtNanos, clock.nowNanos() + roundNanos);
+  }
+
+  private void endRound() {
+    roundAtNanos = Long.MAX_VALUE;
+    for (int i = owners.first(); i >= 0; i = owners.next(i)) {
+      for (Watch watch : List.copyOf(owners.valueAt(i).watches.values())) {
+        switch (watch) {
+          case Watch.Local _ -> {}
+          case RelayedWatch relayed -> {
+            relayed.poll();
+            needRound();
+          }
+          case Feed feed when feed.endRound() -> needRound();
+          case Feed abandoned -> remove(abandoned);
+        }
+      }
+    }
+  }
+
+  /** Returns the bytes of changes that it has sent. */
   private int turn(WatchCursor watch) {
     int bytes = watch.read(replies.buffer(), replies.offset() + ROWS, turnBytes);
     if (bytes == turnBytes) {
@@ -364,10 +453,7 @@ public final class WatchService implements CommandHandler {
           ClientFrame.text(replies.buffer(), replies.offset(), ClientAnswer.ERROR, 0, 0, message);
       send(watch, ClientAnswer.ERROR, frameBytes - PAYLOAD);
     }
-    if (watch.end() != null) {
-      remove(watch);
-    }
-    return bytes + watch.workBytes();
+    return bytes;
   }
 
   private void sendNumbers(WatchCursor watch, int code, long last, int rowsBytes) {
@@ -385,13 +471,15 @@ public final class WatchService implements CommandHandler {
         ClientFrame.FLAG_FURTHER,
         config.node(),
         payloadBytes,
-        watch.reader().sequence());
+        (int) watch.reader().sequence());
     replies.add(watch.reader().connection(), PAYLOAD + payloadBytes);
   }
 
   /** When {@link #flush} must run at the latest. */
   public long nextDeadlineNanos() {
-    return histories.ready.isEmpty() ? histories.nextDeadlineNanos() : clock.nowNanos();
+    return histories.ready.isEmpty()
+        ? Math.min(roundAtNanos, histories.nextDeadlineNanos())
+        : clock.nowNanos();
   }
 
   /** Reports the watches, and what they count against quotas. */
@@ -412,13 +500,23 @@ public final class WatchService implements CommandHandler {
     for (int i = owners.first(); i >= 0; i = owners.next(i)) {
       Owner each = owners.valueAt(i);
       int sum = 0;
-      for (WatchCursor watch : each.watches.values()) {
-        sum += weight(watch.keyLength());
+      for (Watch watch : each.watches.values()) {
+        Watch.Slot slot = watch.slot();
+        sum += slot.weight();
+        recounted.put(slot.share(), recounted.get(slot.share()) + slot.weight());
+        Check.that(
+            watch instanceof Watch.Local || roundAtNanos <= clock.nowNanos() + roundNanos,
+            "polls and feeds have a next round");
+        if (watch instanceof RelayedWatch relayed) {
+          relayed.audit();
+        }
       }
       Check.that(!admission.hasLeft(owners.keyAt(i)), "watches end with their connection");
       Check.that(each.count == sum, "a connection's watches add up", each.count);
-      Check.that(each.watches.size() == 1 || sum <= limit / 4, "a connection keeps its limit", sum);
-      recounted.put(each.share, recounted.get(each.share) + sum);
+      Check.that(
+          owners.keyAt(i) < 0 || each.watches.size() == 1 || sum <= limit / 4,
+          "a connection keeps its limit",
+          sum);
       total += sum;
     }
     Check.that(count == total && total <= limit, "a node counts and limits its watches", count);

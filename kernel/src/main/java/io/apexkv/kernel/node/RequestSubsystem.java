@@ -121,12 +121,21 @@ final class RequestSubsystem {
 
     Metrics metrics = admission.metrics();
     int offered = cluster.levels.offered();
+    steps = new StepCalls(config.timing(), clock, services, clients.link);
     watches =
         new WatchService(
-            config, clock, life, admission, answers, clients.replies, routes, replicas.histories);
+            config,
+            clock,
+            life,
+            admission,
+            answers,
+            clients.replies,
+            routes,
+            replicas.histories,
+            maps,
+            steps);
     cuts = new CutRequests(config, clock, life, admission, answers, routes, replicas.pause);
     entitlements = new ConnectionPermissions(users, admission, clients.order, watches);
-    steps = new StepCalls(config.timing(), clock, services, clients.link);
     clients.forwardAnswers.onLoopback(steps::answered);
     coordinator = new TxnCoordinator(config, node.seed(), clock, life, steps, admission, answers);
     txnRecovery = new TxnRecovery(config, clock, life, services, coordinator);
@@ -150,12 +159,12 @@ final class RequestSubsystem {
         List.of(
             new RevisionRequests(limits, answers, maps, routes, keys, replicaReads),
             keyspaces,
+            watches,
             new ReadStepRequests(answers, routes, replicas.histories),
             new LeaseStepRequests(answers, routes),
             new TxnStepRequests(config, answers, routes, maps, coordinator),
             new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
             new UserRequests(limits, life, answers, routes, maps, users),
-            watches,
             new RepairRequests(
                 life,
                 answers,

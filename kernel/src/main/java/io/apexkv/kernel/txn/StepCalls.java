@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 public final class StepCalls {
 
   /** An answer. Its error is empty unless its code is ERROR. */
-  record Reply(int code, ByteBuffer payload, String error) {
+  public record Reply(int code, ByteBuffer payload, String error) {
     static Reply failed(String error) {
       return new Reply(ClientAnswer.ERROR, KeySpan.OPEN, error);
     }
@@ -68,7 +68,12 @@ public final class StepCalls {
     return leader == link.node() || link.isConnected(leader);
   }
 
-  void send(ByteBuffer frame, Consumer<Reply> callback) {
+  /** A number that this node has never used, also in earlier boots. */
+  public long newId() {
+    return link.takeNumber();
+  }
+
+  public void send(ByteBuffer frame, Consumer<Reply> callback) {
     long group = frame.getLong(ClientFrame.HEADER_BYTES);
     Group raft = groups.get(group).raft();
     Call call =

@@ -38,10 +38,11 @@ public final class WatchCursor {
   /**
    * Where the changes go.
    *
-   * @param sequence of the WATCH request
+   * @param connection of a client, or minus the node id of a peer
+   * @param sequence of the client's WATCH, or the id of the peer's feed
    * @param token of a lock waiter, which gets no change that {@link LockQueue#keepsWaiting}; or 0
    */
-  public record Reader(long connection, int sequence, boolean wantsPrevious, long token) {}
+  public record Reader(long connection, long sequence, boolean wantsPrevious, long token) {}
 
   final Topic topic;
   final long serial;
@@ -90,7 +91,7 @@ public final class WatchCursor {
   }
 
   /** The length of its key or prefix. */
-  public int keyLength() {
+  private int keyLength() {
     return topic.text.capacity();
   }
 
@@ -113,6 +114,11 @@ public final class WatchCursor {
     if (list == null) {
       history.ready.behind.addLast(this);
     }
+  }
+
+  /** Takes back the credit that it has not used. */
+  public void withdrawCredit() {
+    creditBytes = 0;
   }
 
   void beginInThePast() {

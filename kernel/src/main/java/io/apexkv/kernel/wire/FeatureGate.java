@@ -8,6 +8,7 @@ package io.apexkv.kernel.wire;
 public enum FeatureGate {
   LEASES_ACROSS(ClusterLevel.FIVE, "a lease or lock in a cross-partition transaction"),
   ATOMIC_SCANS(ClusterLevel.FIVE, "an atomic scan"),
+  RELAYED_WATCHES(ClusterLevel.FIVE, "a watch without a replica"),
   SLICES(ClusterLevel.FIVE, "a write of over 64 clauses across partitions"),
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),
   SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment"),

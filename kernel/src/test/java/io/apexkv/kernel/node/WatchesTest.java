@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** What replicas send to watches, and what they keep for them. */
 final class WatchesTest extends OneGroupFixture {
   /** A history of four chunks, and logs that soon forget. */
-  private static final Limits LIMITS =
+  static final Limits LIMITS =
       Configs.SMALL
           .but()
           .tailBytes(32 << 10)

@@ -120,7 +120,7 @@ final class GroupHistoryTest implements GroupHistory.Clock {
     } else {
       WatchCursor cursor = ready.next();
       if (cursor != null) {
-        turn(readers.get(cursor.reader().sequence()), 1 + random.nextInt(buffer.capacity()));
+        turn(readers.get((int) cursor.reader().sequence()), 1 + random.nextInt(buffer.capacity()));
       }
     }
   }

@@ -17,14 +17,20 @@ import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.ClientPort;
 import io.apexkv.sim.oracle.SessionsInUse;
+import io.apexkv.sim.plan.ExtraWorkload;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
 
 /** Drives the core of the real Java client on the simulated network and in simulated time. */
 public final class CoreDriver implements ClientPort, Transport {
@@ -42,6 +48,7 @@ public final class CoreDriver implements ClientPort, Transport {
 
   private long wakeAtNanos = Long.MAX_VALUE;
   private boolean losesAnswer;
+  private boolean usesOnePort;
   private IntPredicate isLost = code -> false;
   private Executor inputs = Runnable::run;
 
@@ -100,6 +107,35 @@ public final class CoreDriver implements ClientPort, Transport {
       seeds.add(World.address(id));
     }
     return ClientSettings.of(seeds, world.luck().draw(Purpose.WORKLOAD, client, -1, 0));
+  }
+
+  /**
+   * If the plan wants that, the core reaches only the running node with the fewest replicas. So its
+   * port moves when replicas do, when that node stops, and into the plan's core when the faults
+   * end.
+   */
+  public CoreDriver mayUseOnePort() {
+    usesOnePort = world.plan().workload().has(ExtraWorkload.ONE_PORT);
+    return this;
+  }
+
+  private boolean isOutOfReach(int node) {
+    int usable = world.nowNanos() < world.plan().safetyNanos() ? -1 : world.plan().core();
+    return usesOnePort
+        && IntStream.range(client, client + world.size())
+            .mapToObj(turn -> world.node(1 + turn % world.size()))
+            .filter(each -> each.listens() && each.isInService())
+            .filter(each -> (usable & 1 << (each.id() - 1)) != 0)
+            .min(Comparator.comparingLong(this::replicasOf))
+            .filter(port -> port.id() != node)
+            .isPresent();
+  }
+
+  private long replicasOf(SimNode node) {
+    Subject subject = Objects.requireNonNull(node.subject());
+    return IntStream.rangeClosed(1, world.plan().cluster().groups())
+        .filter(group -> subject.replica(group).replica() != 0)
+        .count();
   }
 
   /** The next answer to an operation is lost, and its connection with it. */
@@ -214,7 +250,10 @@ public final class CoreDriver implements ClientPort, Transport {
 
   private void onConnected(ClientConnection connection) {
     long number = numberOf(connection);
-    if (number >= 0) {
+    if (number >= 0 && isOutOfReach(connection.node())) {
+      world.clients().closeFromClient(connection);
+      onDisconnected(connection);
+    } else if (number >= 0) {
       core.onConnected(world.nowNanos(), number);
       awaitTime();
     }
@@ -232,6 +271,7 @@ public final class CoreDriver implements ClientPort, Transport {
   private void onFrame(ClientConnection connection, byte[] frame) {
     long number = numberOf(connection);
     if ((losesAnswer && isOperations(frame))
+        || (number >= 0 && isOutOfReach(connection.node()))
         || (number >= 0 && isLost.test(ClientFrame.command(ByteBuffer.wrap(frame), 0)))) {
       losesAnswer = false;
       world.clients().closeFromClient(connection);

@@ -40,6 +40,8 @@ public enum ExtraWorkload {
   HINTS,
   /** Ordered requests ask for receipts, as those of the Redis port do. */
   RECEIPTS,
+  /** The clients of watches and locks reach one node at a time, as through a forwarded port. */
+  ONE_PORT,
   /** Clients slow down once a run is expensive. Every seed has this. */
   COST_BUDGET,
   /**

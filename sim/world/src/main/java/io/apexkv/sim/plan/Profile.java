@@ -224,6 +224,7 @@ public enum Profile {
   WATCHES(
       new Focus()
           .always(SwarmOption.TRANSACTIONS)
+          .sometimes(SwarmOption.MEMBERSHIP)
           .clients(ExtraWorkload.WATCHES)
           .someClients(LOCKS, HIDDEN_KEYS)
           .faults(CLIENT_PARTITION, DEPOSE, DELAY, STOP)

@@ -59,7 +59,7 @@ final class LockClient extends SimClient {
     this.journal = journal;
     this.number = number;
     prng = new Prng(world.luck().draw(Purpose.TRANSACTIONS, number, 1, 0));
-    core = new CoreDriver(world, sessions, endpoint, 2);
+    core = new CoreDriver(world, sessions, endpoint, 2).mayUseOnePort();
   }
 
   @Override

@@ -55,7 +55,7 @@ final class WatchClient extends SimClient {
     super(world);
     this.oracle = oracle;
     prng = new Prng(world.luck().draw(Purpose.WATCHES, number, 0, 0));
-    core = new CoreDriver(world, sessions, endpoint);
+    core = new CoreDriver(world, sessions, endpoint).mayUseOnePort();
     core.onLaggingNode(() -> world.mark(WatchFeature.WATCH_LEFT_LAGGING_NODE));
     isSlow = number == 0;
     isWide = number < WatchFeature.CLIENTS - 1;

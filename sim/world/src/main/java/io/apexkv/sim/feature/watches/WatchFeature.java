@@ -9,6 +9,9 @@ import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.oracle.SessionsInUse;
 import io.apexkv.sim.plan.ExtraWorkload;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.plan.Workload;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +29,8 @@ public final class WatchFeature implements Feature {
   private static final long STEP_NANOS = 50_000_000;
 
   public static final FeatureKind KIND =
-      new FeatureKind(Needs.clients(ExtraWorkload.WATCHES), WatchFeature::new, "watches");
+      new FeatureKind(Needs.clients(ExtraWorkload.WATCHES), WatchFeature::new, "watches")
+          .drawing(WatchFeature::draw);
 
   static final Mark WATCH_RESUMED_IN_ENTRY =
       KIND.mark("watch resumed in entry", "a watch went on between two changes of one entry");
@@ -43,6 +47,12 @@ public final class WatchFeature implements Feature {
           "watch left lagging node",
           "a client moved its watch away from a node that lagged or was cut off",
           Needs.CHANGES);
+
+  static final Mark WATCH_RELAYED =
+      KIND.mark(
+          "watch relayed",
+          "a node without a replica passed the leader's changes on to a watch",
+          Needs.MOVES.and(Needs.clients(ExtraWorkload.ONE_PORT)));
 
   private final World world;
   private final WatchedChanges oracle;
@@ -61,6 +71,18 @@ public final class WatchFeature implements Feature {
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(context.add(new WatchClient(world, oracle, sessions, i, context.endpoint(i))));
     }
+  }
+
+  /** A server lacks a replica only after the cluster has grown. */
+  private static Plan draw(Plan plan) {
+    Workload load = plan.workload();
+    boolean isUsed = load.has(ExtraWorkload.WATCHES) || load.has(ExtraWorkload.LOCKS);
+    if (!isUsed || !Planner.section(plan, 830).chance(Needs.MOVES.test(plan) ? 6 : 1, 8)) {
+      return plan;
+    }
+    List<ExtraWorkload> activities = new ArrayList<>(load.activities());
+    activities.add(ExtraWorkload.ONE_PORT);
+    return plan.with(plan.cluster(), load.withActivities(activities));
   }
 
   /**

@@ -13,6 +13,7 @@ import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** Tells the two parts of the check {@code watches} what nodes apply and answer. */
@@ -86,13 +87,19 @@ final class WatchObserver implements WorldObserver {
     }
     int payload = offset + ClientFrame.HEADER_BYTES;
     int group = (int) frame.getLong(payload + WatchFrames.GROUP);
+    boolean isRelayed = ClientFrame.sender(frame, offset) != node.id();
     if (answer == ClientAnswer.CHANGES) {
-      history.watched(group, frame.getLong(payload + WatchFrames.APPLIED));
+      if (!isRelayed) {
+        history.watched(group, frame.getLong(payload + WatchFrames.APPLIED));
+      } else if (ClientFrame.payloadBytes(frame, offset) > WatchFrames.HEAD_BYTES
+          && Objects.requireNonNull(node.subject()).replica(group).replica() == 0) {
+        world.mark(WatchFeature.WATCH_RELAYED);
+      }
       return;
     }
     boolean isFurther = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_FURTHER) != 0;
     world.mark(isFurther ? WatchFeature.WATCH_FELL_BEHIND : WatchFeature.WATCH_REFUSED);
-    if (judges) {
+    if (judges && !isRelayed) {
       world.exempts(Exemption.NO_WATCH_HISTORY, world.plan().cluster().hasFewChunks());
       history.gone(group, frame.getLong(payload + WatchFrames.COMPLETE));
     }
