@@ -11,6 +11,9 @@
 (*                                                                         *)
 (* Key "a" is in the coordinator's group. So an attempt may prepare only   *)
 (* "b", and then append FUSED: PREPARE, DECIDE and COMMIT in one entry.    *)
+(*                                                                         *)
+(* If Key also has "c", that is a later slice of the coordinator's group:  *)
+(* a participant whose record has an id of its own.                        *)
 (***************************************************************************)
 \* Each value of Bug breaks one rule:
 \*  - ReadIgnoresIntent, WriteIgnoresIntent, LockedKeyExpires: Nothing reads, changes or expires
@@ -27,11 +30,12 @@
 \*    receipt as COMMIT does.
 \*  - CompletesEarly: A decision stays until all participants have committed.
 \*  - RetryDecidesAgain: A command has at most one decision.
+\*  - ResolvesBySlice: RESOLVE asks for the attempt, and not for a slice's record.
+\*  - FusedCoversSlices: FUSED commits only the first slice of the coordinator's group.
 EXTENDS Integers, Sequences
 
-CONSTANTS MaxAttempts, MaxTerm, MaxChanges, Bug
+CONSTANTS Key, MaxAttempts, MaxTerm, MaxChanges, Bug
 
-Key == {"a", "b"}
 Attempt == 1..MaxAttempts
 None == -1
 Absent == 0
@@ -60,6 +64,7 @@ Init ==
   /\ serial = value /\ changes = 0 /\ isStale = FALSE
 
 IsRunning(t) == phase[t] \in {"preparing", "deciding"} /\ begunIn[t] = term
+Record(t, k) == IF k = "c" THEN t + MaxAttempts ELSE t
 HasRecord(t, k) == intent[k] = t \/ t \in receipts[k]
 
 Elect ==
@@ -76,7 +81,7 @@ Begin(t) ==
   /\ UNCHANGED <<coordinator, messages, participants, ghost>>
 
 Prepare(t, k) ==
-  /\ phase[t] # "new" /\ intent[k] = None /\ (k = "b" \/ t \notin fuses)
+  /\ phase[t] # "new" /\ intent[k] = None /\ (k # "a" \/ t \notin fuses)
   /\ vote[t][k] = None \/ Bug = "PrepareIsResent"
   /\ intent' = [intent EXCEPT ![k] = t]
   /\ vote' = [vote EXCEPT ![t][k] = value[k]]
@@ -91,7 +96,7 @@ AppendDecide(t) ==
 
 AppendFused(t) ==
   /\ phase[t] = "preparing" /\ t \in fuses /\ vote[t]["a"] = None
-  /\ vote[t]["b"] # None \/ Bug = "FusesBeforeVotes"
+  /\ (\A k \in Key \ {"a"} : vote[t][k] # None) \/ Bug = "FusesBeforeVotes"
   /\ IsRunning(t) \/ Bug = "FusesInLaterTerm"
   /\ phase' = [phase EXCEPT ![t] = "deciding"]
   /\ tail' = Append(tail, <<"FUSED", t>>)
@@ -106,11 +111,12 @@ GiveUp(t) ==
   /\ UNCHANGED <<coordinator, begunIn, fuses, vote, committed, participants, ghost>>
 
 (* A participant asks about an old record. Only the log may say "release". *)
-AppendResolve(t) ==
-  /\ t \notin released /\ \E k \in Key : HasRecord(t, k)
-  /\ ~IsRunning(t) \/ Bug = "ResolvesWhileRunning"
-  /\ \A i \in 1..Len(tail) : tail[i] # <<"RESOLVE", t>>
-  /\ tail' = Append(tail, <<"RESOLVE", t>>)
+AppendResolve(t, k) ==
+  LET id == IF Bug = "ResolvesBySlice" THEN Record(t, k) ELSE t IN
+  /\ id \notin released /\ HasRecord(t, k)
+  /\ id \notin Attempt \/ ~IsRunning(t) \/ Bug = "ResolvesWhileRunning"
+  /\ \A i \in 1..Len(tail) : tail[i] # <<"RESOLVE", id>>
+  /\ tail' = Append(tail, <<"RESOLVE", id>>)
   /\ UNCHANGED <<term, decisions, isAnswered, leader, messages, participants, ghost>>
 
 ResolveWithoutLog(t) ==
@@ -163,13 +169,14 @@ Commit(t, k) ==
 
 Complete(t) ==
   /\ t \in decisions
-  /\ (\A k \in Key : t \in receipts[k]) \/ Bug = "CompletesEarly"
+  /\ \A k \in Key : \/ t \in receipts[k] \/ Bug = "CompletesEarly"
+                    \/ Bug = "FusedCoversSlices" /\ k = "c" /\ t \in fuses
   /\ decisions' = decisions \ {t} /\ isAnswered' = TRUE
   /\ released' = released \union {t}
   /\ UNCHANGED <<term, tail, leader, vote, committed, participants, ghost>>
 
 Release(t, k) ==
-  /\ HasRecord(t, k) /\ (t \in released \/ Bug = "IntentTimesOut")
+  /\ HasRecord(t, k) /\ ({t, Record(t, k)} \intersect released # {} \/ Bug = "IntentTimesOut")
   /\ intent' = [intent EXCEPT ![k] = IF @ = t THEN None ELSE @]
   /\ receipts' = [receipts EXCEPT ![k] = @ \ {t}]
   /\ UNCHANGED <<coordinator, leader, messages, value, ghost>>
@@ -187,8 +194,8 @@ Next ==
   \/ Elect \/ ApplyNext \/ Put("a") \/ Expire("b")
   \/ \E t \in Attempt :
        \/ Begin(t) \/ AppendDecide(t) \/ AppendFused(t) \/ GiveUp(t) \/ Complete(t)
-       \/ AppendResolve(t) \/ ResolveWithoutLog(t)
-       \/ \E k \in Key : Prepare(t, k) \/ Commit(t, k) \/ Release(t, k)
+       \/ ResolveWithoutLog(t)
+       \/ \E k \in Key : Prepare(t, k) \/ Commit(t, k) \/ Release(t, k) \/ AppendResolve(t, k)
 
 Spec == Init /\ [][Next]_<<coordinator, leader, messages, participants, ghost>>
 

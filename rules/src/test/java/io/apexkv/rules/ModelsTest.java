@@ -26,6 +26,8 @@ class ModelsTest {
   /** Its exit code when a temporal property does not hold. */
   private static final int STARVED = 13;
 
+  private static final String SLICES = "Key = {\"a\", \"b\", \"c\"}";
+
   /**
    * A model, and how to run TLC on it.
    *
@@ -39,6 +41,7 @@ class ModelsTest {
   private static final Model RANGE_REPAIR = new Model("RangeRepair", "1", 1);
   private static final Model TWO_PHASE_COMMIT = new Model("TwoPhaseCommit", "1", 1);
   private static final Model PROXIES = new Model("ProxyLease", "1", 1);
+  private static final Model SLICE_ORDER = new Model("SliceOrder", "1", 1);
   private static final Model READS = new Model("CrossPartitionRead", "1", 1);
   private static final Model EXPIRY = new Model("ExpiringRead", "1", 1);
   private static final Model HOLDS = new Model("ReadHolds", "1", 1);
@@ -110,6 +113,33 @@ class ModelsTest {
       })
   void eachBugOfRangeRepairIsFound(String name) throws Exception {
     check(RANGE_REPAIR, VIOLATED, "ReadsAreRightOrFail is violated", bug(name));
+  }
+
+  @Test
+  void slicesAreSerializableAndStarveNobody() throws Exception {
+    check(TWO_PHASE_COMMIT, 0, "No error has been found", SLICES, "MaxAttempts = 1");
+    check(SLICE_ORDER, 0, "No error has been found", bug("none"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ResolvesBySlice", "FusedCoversSlices"})
+  void eachBugOfSlicesIsFound(String name) throws Exception {
+    String says = "Serializable is violated";
+    String alone = "INVARIANTS Serializable";
+    check(TWO_PHASE_COMMIT, VIOLATED, says, bug(name), SLICES, "MaxAttempts = 1", alone);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "HoldNeverYields",
+        "HoldAlwaysYields",
+        "NeverPassesWaiters",
+        "AlwaysPassesWaiters",
+        "Descends"
+      })
+  void eachBugOfTheOrderOfSlicesIsFound(String name) throws Exception {
+    check(SLICE_ORDER, STARVED, "Temporal properties were violated", bug(name));
   }
 
   @Test

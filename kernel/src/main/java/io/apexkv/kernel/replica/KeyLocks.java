@@ -11,7 +11,6 @@ import io.apexkv.kernel.watch.ReadSets;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -67,6 +66,15 @@ public final class KeyLocks {
     return unapplied.ownerOf(keys) != null || records.intentOn(keys) != null;
   }
 
+  /** Whether a request for these keys may wait for the lock of a key below a bound. */
+  public boolean isLockedBelow(KeySet keys, ByteBuffer bound) {
+    return isBelow(records.lowestLocked(keys), bound) || isBelow(unapplied.lowestOf(keys), bound);
+  }
+
+  private static boolean isBelow(@Nullable ByteBuffer key, ByteBuffer bound) {
+    return key != null && KeySpan.compare(key, bound) < 0;
+  }
+
   /** Whether a cross-partition read holds any key of the group. */
   public boolean hasHolds() {
     return readSets.hasHolds(applier.raft().view().group());
@@ -74,7 +82,7 @@ public final class KeyLocks {
 
   /** See {@link ReadSets#holds}. */
   public boolean isHeld(KeySet keys, long sinceNanos, boolean hasLocks, boolean isLaterSlice) {
-    ByteBuffer sliceStart = isLaterSlice ? Collections.min(keys.keys(), KeySpan::compare) : null;
+    ByteBuffer sliceStart = isLaterSlice ? keys.lowestKey() : null;
     ReadSets.Writer writer = new ReadSets.Writer(sinceNanos, hasLocks, sliceStart);
     long group = applier.raft().view().group();
     for (ByteBuffer key : keys.keys()) {

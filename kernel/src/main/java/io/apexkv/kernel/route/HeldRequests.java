@@ -324,12 +324,14 @@ public final class HeldRequests {
         && clock.nowNanos() - held.request.startedNanos < timeoutNanos(group, held.request);
   }
 
-  /** A later slice passes the waiters, because they may wait for its earlier slices. */
+  /** A later slice passes the waiters if they may wait for its earlier slices, and only then. */
   private boolean hasConflict(GroupService group, LockWaits lockWaits, ForwardedRequest held) {
     return group.raft().isLeader()
         && !group.locks().isEmpty()
         && (group.locks().isLocked(keysOf(held))
-            || (isStep(held.request) && !held.isLaterSlice && lockWaits.isWanted(keysOf(held))));
+            || (isStep(held.request)
+                && lockWaits.isWanted(keysOf(held))
+                && !(held.isLaterSlice && lockWaits.waitsBelow(keysOf(held), group.locks()))));
   }
 
   private KeySet keysOf(ForwardedRequest held) {

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.route;
 
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.replica.KeyLocks;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.state.LockTable;
 import io.apexkv.kernel.store.KeySpan;
@@ -20,11 +21,13 @@ final class LockWaits {
   private final LongLongMap lanes = new LongLongMap(0);
   private final List<KeySpan> spans = new ArrayList<>();
   private final LockTable<Boolean> wanted = new LockTable<>();
+  private final List<KeySet> waiters = new ArrayList<>();
 
   void beginPass() {
     lanes.clear();
     spans.clear();
     wanted.clear();
+    waiters.clear();
   }
 
   void skip(ForwardedRequest held, long lane) {
@@ -37,6 +40,7 @@ final class LockWaits {
   }
 
   void want(KeySet keys) {
+    waiters.add(keys);
     wanted.lock(keys.keys(), true);
     KeySpan span = keys.revoked() == 0 ? keys.span() : KeySpan.ALL; // any key may be in the lease
     if (span != null) {
@@ -54,6 +58,17 @@ final class LockWaits {
       }
     }
     return wanted.ownerOf(keys) != null;
+  }
+
+  /** Whether a skipped request may wait for the earlier slices of a slice with these keys. */
+  boolean waitsBelow(KeySet slice, KeyLocks locks) {
+    ByteBuffer start = slice.lowestKey();
+    for (KeySet waiter : waiters) {
+      if (locks.isLockedBelow(waiter, start)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Ends the pass, and returns the skipped requests to the front of their queue. */

@@ -14,6 +14,7 @@ import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -44,6 +45,11 @@ public record KeySet(
 
   public static KeySet ofKey(ByteBuffer buffer, int offset, int length) {
     return new KeySet(List.of(KeySpan.copyOf(buffer, offset, length)), null);
+  }
+
+  /** The lowest of its keys, of which it must have one. */
+  public ByteBuffer lowestKey() {
+    return Collections.min(keys, KeySpan::compare);
   }
 
   /** The keys of a valid request frame. */

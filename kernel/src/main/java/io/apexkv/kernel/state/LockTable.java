@@ -29,8 +29,7 @@ public final class LockTable<T> {
   }
 
   /** The lowest of these keys that is locked, or null. */
-  @Nullable
-  ByteBuffer lowestOf(KeySet wanted) {
+  public @Nullable ByteBuffer lowestOf(KeySet wanted) {
     if (wanted.span() != null) {
       return ownerOf(wanted) == null ? null : owners.ceilingKey(wanted.span().lower());
     }

@@ -246,11 +246,15 @@ final class SlicedWritesTest {
     assertTrue(millis < 150, millis + " ms");
   }
 
-  @Test
-  void aHoldStopsOtherLaterSlices() {
+  /** The reader and the writer need one key of each of the others' last slices. */
+  @ParameterizedTest
+  @ValueSource(strings = {"GET ?; GET $1x", "PUT ? v"})
+  void otherLaterSlicesPassNeitherHoldsNorWaiters(String form) {
     startWithSlicesOf(2);
-    List<String> texts = new ArrayList<>(List.of("GET $2a39; GET $2b39; GET $3c39; GET $3d39"));
-    List.of("a", "b", "c", "d").forEach(prefix -> texts.add(wideWrite(texts.size(), prefix)));
+    List<String> prefixes = List.of("a", "b", "c", "d", "e", "f");
+    List<String> texts = new ArrayList<>();
+    texts.add(clauses(prefixes.size(), i -> form.replace("?", "$2" + prefixes.get(i) + 39)));
+    prefixes.forEach(prefix -> texts.add(wideWrite(texts.size(), prefix)));
     int millis = longestWaitMillis(texts);
     assertTrue(millis < 150, millis + " ms");
   }
