@@ -68,7 +68,9 @@ public final class KeyLocks {
 
   /** Whether a request for these keys may wait for the lock of a key below a bound. */
   public boolean isLockedBelow(KeySet keys, ByteBuffer bound) {
-    return isBelow(records.lowestLocked(keys), bound) || isBelow(unapplied.lowestOf(keys), bound);
+    return keys.revoked() != 0 // any key may be in the lease
+        || isBelow(records.lowestLocked(keys), bound)
+        || isBelow(unapplied.lowestOf(keys), bound);
   }
 
   private static boolean isBelow(@Nullable ByteBuffer key, ByteBuffer bound) {

@@ -211,51 +211,66 @@ final class SlicedWritesTest {
   }
 
   /** Writes 30 keys of each partition; the first key decides the coordinator. */
-  private static String wideWrite(int first, String prefix) {
-    return clauses(90, i -> "PUT $" + (1 + (first + i) % 3) + prefix + (10 + i / 3) + " v");
+  private static String wideWrite(int first) {
+    return clauses(90, i -> "PUT $" + (1 + (first + i) % 3) + (10 + i / 3) + " v");
   }
 
   /** A round trip for each slice would take over 250 ms for each transaction. */
   @Test
   void contendedSlicesNeedARoundTripOnlyForEachPartition() {
     startWithSlicesOf(1);
-    int millis = longestWaitMillis(List.of(wideWrite(0, ""), wideWrite(1, ""), wideWrite(2, "")));
+    int millis = longestWaitMillis(List.of(wideWrite(0), wideWrite(1), wideWrite(2)));
     assertTrue(millis < 150, millis + " ms");
   }
 
+  /** Locks a key of group 2 until the cluster is healed. */
+  private void lockAndStall(String key) {
+    send(cluster.elect(3).node, "PUT $3u v; PUT " + key + " u");
+    cluster.fate = (_, _, frame) -> PeerFrame.group(frame, 0) == 3 && isAppend(frame) ? 0 : 1;
+    cluster.run(15);
+  }
+
+  /** Its values are so long that the slices go one by one. */
   @Test
   void aLaterSlicePassesThoseWhoWaitForAnEarlierOne() {
-    startWithSlicesOf(2);
-    int millis =
-        longestWaitMillis(
-            List.of(
-                wideWrite(0, ""),
-                wideWrite(1, ""),
-                "PUT $210 v; PUT $239 v",
-                "PUT $310 v; PUT $339 v; PUT $1x v"));
-    assertTrue(millis < 150, millis + " ms");
+    startWithSlicesOf(1);
+    MiniServer participant = cluster.elect(2);
+    long before = participant.kernel.view(2).lastIndex();
+    String value = "v".repeat(5000);
+    send(1, "PUT $1a v; PUT $2a " + value + "; PUT $2b v");
+    cluster.await(() -> participant.kernel.view(2).lastIndex() > before, "the first slice");
+    MiniClient waiter = send(participant.node, "DEL $2a; DEL $2b");
+    assertEquals("THEN done done", MiniTransaction.answer(waiter));
   }
 
   /** Otherwise both would wait until the hold times out. */
   @Test
   void aHoldYieldsToTheSlicesAboveAnIntentThatItAwaits() {
-    startWithSlicesOf(2);
-    String small = "PUT $225 v; PUT $1x v";
-    String read = "GET $210; GET $239; GET $310; GET $339";
-    int millis = longestWaitMillis(List.of(wideWrite(0, ""), wideWrite(1, ""), small, read));
-    assertTrue(millis < 150, millis + " ms");
+    startWithSlicesOf(1);
+    lockAndStall("$2b");
+    send(1, "PUT $1a v; PUT $2a v; PUT $2b v");
+    cluster.run(30);
+    MiniClient reader = send(1, "GET $2a; GET $2b; GET $1x");
+    cluster.run(15);
+    cluster.healAll();
+    cluster.await(() -> cluster.elect(3).keys(3) == 1, "the stalled transaction ends");
+    cluster.run(50);
+    assertTrue(reader.hasAnswer());
+    assertEquals("THEN v v absent", MiniTransaction.answer(reader));
   }
 
-  /** The reader and the writer need one key of each of the others' last slices. */
+  /** A read of one partition waits for its keys, and one of several holds them. */
   @ParameterizedTest
-  @ValueSource(strings = {"GET ?; GET $1x", "PUT ? v"})
-  void otherLaterSlicesPassNeitherHoldsNorWaiters(String form) {
-    startWithSlicesOf(2);
-    List<String> prefixes = List.of("a", "b", "c", "d", "e", "f");
-    List<String> texts = new ArrayList<>();
-    texts.add(clauses(prefixes.size(), i -> form.replace("?", "$2" + prefixes.get(i) + 39)));
-    prefixes.forEach(prefix -> texts.add(wideWrite(texts.size(), prefix)));
-    int millis = longestWaitMillis(texts);
-    assertTrue(millis < 150, millis + " ms");
+  @ValueSource(strings = {"", "; GET $1x"})
+  void aLaterSliceDoesNotPassThoseWhoWaitForAHigherKey(String further) {
+    startWithSlicesOf(1);
+    lockAndStall("$2z");
+    MiniClient reader = send(1, "GET $2b; GET $2z" + further);
+    cluster.run(15);
+    MiniClient writer = send(1, "PUT $1a v; PUT $2a v; PUT $2b v");
+    cluster.run(30);
+    cluster.healAll();
+    assertBegins("THEN absent u", MiniTransaction.answer(reader));
+    assertBegins("THEN", MiniTransaction.answer(writer));
   }
 }
