@@ -11,25 +11,27 @@
 EXTENDS Naturals, Sequences
 CONSTANTS Bug
 
-\* The keys of the reader, or of the third writer: in a first and a later slice, or in two later ones.
+\* The keys of the third writer: in a first and a later slice, or in two later ones.
 Wanted == {{1, 3}, {3, 4}}
 Writers == 1..3
 
 VARIABLES
-  wanted,
+  wanted,     \* one of Wanted
+  read,       \* the reader's keys: the same, or none
   locks,      \* by writer: how many of its slices it has locked
   queue,      \* the writers that wait
   senior,     \* those that pass the current hold
   holds,      \* whether the reader holds its keys
   lockedKeys  \* the keys on which its last step met an intent
-vars == <<wanted, locks, queue, senior, holds, lockedKeys>>
+vars == <<wanted, read, locks, queue, senior, holds, lockedKeys>>
 
 Slices == <<(<<{1}, {3}>>),
             (IF Bug = "Descends" THEN <<{3}, {1}>> ELSE <<{2}, {4}>>),
             (<<wanted>>)>>
 
 Init ==
-  /\ wanted \in Wanted /\ locks = [w \in Writers |-> 0] /\ queue = <<>>
+  /\ wanted \in Wanted /\ read \in {wanted, {}}
+  /\ locks = [w \in Writers |-> 0] /\ queue = <<>>
   /\ senior = {} /\ holds = FALSE /\ lockedKeys = {}
 
 Range(s) == {s[i] : i \in DOMAIN s}
@@ -49,14 +51,14 @@ Waits(i) ==
         /\ ~Yields(w, reserved \intersect Locked, "NeverPassesWaiters", "AlwaysPassesWaiters")
 
 IsHeld(w) ==
-  /\ holds /\ NextSlice(w) \intersect wanted # {} /\ w \notin senior
+  /\ holds /\ NextSlice(w) \intersect read # {} /\ w \notin senior
   /\ ~Yields(w, lockedKeys, "HoldNeverYields", "HoldAlwaysYields")
 
 MayGo(i) == ~Waits(i) /\ ~IsHeld(queue[i])
 
 Arrive(w) ==
   /\ locks[w] < Len(Slices[w]) /\ w \notin Range(queue) /\ queue' = Append(queue, w)
-  /\ UNCHANGED <<wanted, locks, senior, holds, lockedKeys>>
+  /\ UNCHANGED <<wanted, read, locks, senior, holds, lockedKeys>>
 
 Lock ==
   \E i \in DOMAIN queue :
@@ -64,20 +66,20 @@ Lock ==
     /\ locks' = [locks EXCEPT ![queue[i]] = @ + 1]
     /\ queue' = SelectSeq(queue, LAMBDA w : w # queue[i])
     /\ senior' = senior \ {queue[i]}
-    /\ UNCHANGED <<wanted, holds, lockedKeys>>
+    /\ UNCHANGED <<wanted, read, holds, lockedKeys>>
 
 Commit(w) ==
   /\ locks[w] = Len(Slices[w]) /\ locks' = [locks EXCEPT ![w] = 0]
-  /\ UNCHANGED <<wanted, queue, senior, holds, lockedKeys>>
+  /\ UNCHANGED <<wanted, read, queue, senior, holds, lockedKeys>>
 
 Collect ==
-  /\ holds' = TRUE /\ lockedKeys' = wanted \intersect Locked
-  /\ UNCHANGED <<wanted, locks, queue, senior>>
+  /\ holds' = TRUE /\ lockedKeys' = read \intersect Locked
+  /\ UNCHANGED <<wanted, read, locks, queue, senior>>
 
 Validate ==
-  /\ holds /\ lockedKeys = {} /\ wanted \intersect Locked = {}
+  /\ holds /\ lockedKeys = {} /\ read \intersect Locked = {}
   /\ holds' = FALSE /\ senior' = Range(queue)
-  /\ UNCHANGED <<wanted, locks, queue, lockedKeys>>
+  /\ UNCHANGED <<wanted, read, locks, queue, lockedKeys>>
 
 Next == Lock \/ Collect \/ Validate \/ \E w \in Writers : Arrive(w) \/ Commit(w)
 
