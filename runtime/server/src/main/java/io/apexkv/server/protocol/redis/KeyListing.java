@@ -22,6 +22,9 @@ final class KeyListing implements Errand {
   /** About four seconds, as long as a request waits for a leader. */
   private static final int MAX_NAPS = 800;
 
+  /** A nap takes 5 ms of this. */
+  private static final int NAP_PERIOD_MILLIS = 6;
+
   /** Of a cursor: Redis' have 64 bits. */
   private static final int MOST_DIGITS = 20;
 
@@ -42,6 +45,9 @@ final class KeyListing implements Errand {
 
   /** Counts the waits for a node that does not know the cluster's level yet. */
   private int naps;
+
+  /** When it last yielded to writers. */
+  private long napMillis;
 
   /** False for a SCAN of a type that no key has. */
   private boolean wantsStrings = true;
@@ -183,10 +189,20 @@ final class KeyListing implements Errand {
       walk.goOnAt(found);
       isLookingUp = false;
     } else if (isAtomic) {
-      walk.readAtomic(answer, keys);
+      if (walk.readAtomic(answer, keys)) {
+        yieldToWriters();
+      }
     } else {
       List<byte[]> found = walk.read(answer);
       keys.add(walk.group(), wantsStrings ? found : List.of());
+    }
+  }
+
+  /** Beside writers, KEYS runs for only a part of the time, because they share the event loop. */
+  private void yieldToWriters() {
+    long nowMillis = talk.port.wallMillis.getAsLong();
+    if (nowMillis - napMillis >= NAP_PERIOD_MILLIS && talk.sink().nap()) {
+      napMillis = nowMillis;
     }
   }
 

@@ -26,6 +26,10 @@ final class KeyWalk {
   /** The group that was asked last. */
   private long group;
 
+  // Of the last page of an atomic walk.
+  private long lastGroup;
+  private long lastIndex;
+
   private long seenKeys;
 
   KeyWalk(Conversation talk, KeyPattern pattern) {
@@ -96,9 +100,16 @@ final class KeyWalk {
     talk.request();
   }
 
-  /** Moves behind an atomic walk's page, and adds its matching rows to a list. */
-  void readAtomic(AnswerReader page, ListedKeys list) {
+  /**
+   * Moves behind an atomic walk's page, and adds its matching rows to a list.
+   *
+   * @return whether the group's log has grown since the last page
+   */
+  boolean readAtomic(AnswerReader page, ListedKeys list) {
     ByteBuffer buffer = page.buffer();
+    boolean hasWriters = group == lastGroup && buffer.getLong(page.payload()) > lastIndex;
+    lastGroup = group;
+    lastIndex = buffer.getLong(page.payload());
     int options = buffer.get(page.payload() + Long.BYTES);
     if ((options & ScanRange.RESTART) != 0) {
       list.clear();
@@ -118,6 +129,7 @@ final class KeyWalk {
     list.add(group, keys);
     from = string(buffer, at);
     partition = from.length == 0 ? talk.port.placement.partitions() : 0;
+    return hasWriters;
   }
 
   /** Moves behind a page, and returns its matching keys. */

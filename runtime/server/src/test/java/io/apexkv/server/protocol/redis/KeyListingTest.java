@@ -16,16 +16,18 @@ import org.junit.jupiter.api.Test;
 
 /** KEYS of two partitions, with scripted pages. */
 final class KeyListingTest {
+  private long index;
+  private long millis = 100;
   private ScriptedConnection client = connect(RedisAtomicity.WHOLE);
 
-  private static ScriptedConnection connect(RedisAtomicity atomicity) {
+  private ScriptedConnection connect(RedisAtomicity atomicity) {
     return new ScriptedConnection(
-        new RedisPort(Placement.dealt(2), () -> 0, atomicity, () -> RedisNodeInfo.NONE));
+        new RedisPort(Placement.dealt(2), () -> millis, atomicity, () -> RedisNodeInfo.NONE));
   }
 
   /** Answers with rows, of which "-k" is a removal. The next group is 0 in the last page. */
   private void page(int options, long nextGroup, String... rows) {
-    ByteBuffer page = ByteBuffer.allocate(1024).putLong(0);
+    ByteBuffer page = ByteBuffer.allocate(1024).putLong(index);
     page.put((byte) (ScanRange.ATOMIC | options)).putInt(rows.length);
     for (String row : rows) {
       byte[] key = row.replace("-", "").getBytes(UTF_8);
@@ -63,6 +65,24 @@ final class KeyListingTest {
     page(0, 1, "c1", "d1", "d2");
     page(ScanRange.CHANGES, 0, "-c1", "e1", "e2");
     assertEquals("*2\r\n$2\r\nd1\r\n$2\r\ne1\r\n", client.replies());
+  }
+
+  @Test
+  void pausesOnlyBesideWriters() {
+    client.canNap = true;
+    client.receive("KEYS\n");
+    page(0, 1, "a");
+    page(0, 1, "b");
+    index++;
+    page(0, 1, "c");
+    assertTrue(client.requests.isEmpty());
+    client.wake();
+    index++;
+    page(0, 1, "d");
+    assertFalse(client.requests.isEmpty(), "it works for a moment between two pauses");
+    millis += 10;
+    page(0, 0);
+    assertEquals("KEYS a b c d\n", client.replies());
   }
 
   @Test
