@@ -539,7 +539,9 @@ public interface ApexClient extends AutoCloseable {
    * Like {@link #scanAtomic(Scan)}, for more keys than fit into memory. It ignores the scan's order
    * and limit. The consumer must keep up with the cluster's writers.
    */
-  void scanAtomic(Scan scan, Consumer<AtomicPage> pages);
+  default void scanAtomic(Scan scan, Consumer<AtomicPage> pages) {
+    throw notDelegated("scanAtomic");
+  }
 
   /** The groups that may have keys of a scan, for {@link #scanPage}. */
   default List<Long> groups(Scan scan) {
