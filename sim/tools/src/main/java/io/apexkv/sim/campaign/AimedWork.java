@@ -14,7 +14,6 @@ import io.apexkv.sim.search.Feedback;
 import io.apexkv.sim.world.SubjectFactory;
 import java.io.Serializable;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /** Runs the plans of an {@link AimedSearch}, and reports their hits to it. It is thread-safe. */
@@ -23,20 +22,16 @@ public final class AimedWork implements LongFunction<Totals> {
   private record Outcome(Totals totals, long[] duringFaults, long[] all, long cost)
       implements Serializable {}
 
-  private record Task(long seed, String recipe, SubjectFactory kernels, Set<String> off, int probes)
+  private record Task(long seed, String recipe, SubjectFactory kernels, Set<String> off)
       implements LoaderTask<Outcome> {
     @Override
     public Outcome get() {
-      long[] hits = new long[probes];
-      return CompletableFuture.supplyAsync(() -> run(hits), LineHits.counting(hits)).join();
-    }
-
-    private Outcome run(long[] hits) {
-      long[] duringFaults = new long[probes];
+      long[] duringFaults = LineHits.soFar();
       Run run = new Run(Features.plan(Variants.parseRecipe(recipe)), kernels, off);
-      run.afterFaults(() -> System.arraycopy(hits, 0, duringFaults, 0, probes));
+      run.afterFaults(
+          () -> System.arraycopy(LineHits.soFar(), 0, duringFaults, 0, duringFaults.length));
       RunResult result = run.run();
-      long[] all = hits.clone(); // without a second run
+      long[] all = LineHits.soFar(); // without a second run
       boolean twice = Determinism.isChosen(seed) && !off.contains(Determinism.CHECK);
       Totals one = CoveredWork.judge(seed, result, twice, kernels, off);
       return new Outcome(one, duringFaults, all, Feedback.cost(run.world()));
@@ -63,14 +58,14 @@ public final class AimedWork implements LongFunction<Totals> {
   @Override
   public Totals apply(long seed) {
     SwarmConfig config = search.next(seed);
-    Task task = new Task(seed, Variants.recipe(config), kernels, off, probes);
+    Task task = new Task(seed, Variants.recipe(config), kernels, off);
     Totals one = SeedWork.run(_ -> run(task, config), SeedSet.of(seed, seed));
     one.failures().forEach(failure -> one.fail(failure.withRecipe(task.recipe)));
     return one;
   }
 
   private Totals run(Task task, SwarmConfig config) {
-    Outcome outcome = Watchdog.await(0, () -> task.runIn(loader));
+    Outcome outcome = Watchdog.await(0, LineHits.counting(probes), () -> task.runIn(loader));
     search.ran(config, outcome.duringFaults, outcome.all, outcome.cost);
     return outcome.totals;
   }

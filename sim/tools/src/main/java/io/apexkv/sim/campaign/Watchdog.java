@@ -3,6 +3,7 @@ package io.apexkv.sim.campaign;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -45,10 +46,16 @@ final class Watchdog {
    * @throws Hang if the work times out
    */
   static <T> T await(long extraNanos, Supplier<T> work) {
+    return await(extraNanos, Thread.ofPlatform().name("seed").daemon().factory(), work);
+  }
+
+  /** The same on a daemon thread of this factory. */
+  static <T> T await(long extraNanos, ThreadFactory threads, Supplier<T> work) {
     long timeoutSeconds =
         Long.getLong(SECONDS, DEFAULT_SECONDS) + TimeUnit.NANOSECONDS.toSeconds(extraNanos);
     FutureTask<T> task = new FutureTask<>(work::get);
-    Thread thread = Thread.ofPlatform().name("seed").daemon().start(task);
+    Thread thread = threads.newThread(task);
+    thread.start();
     try {
       // Waits are counted, and no clock is read: a process that was suspended has not hung.
       for (long seconds = 1; ; seconds++) {

@@ -19,6 +19,9 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /** One invocation of a campaign: chooses the seeds and the folder, runs them, and reports. */
@@ -31,6 +34,9 @@ final class CampaignRun {
   private static final long SEEDS_APART = 10_000_000;
 
   private static final int BEGINNINGS = 100_000_000;
+
+  /** No seed begins after the clock has advanced by {@code maxNanos}. */
+  record Budget(LongSupplier clock, long maxNanos) {}
 
   private final CommandLine line;
   private final CampaignOptions options;
@@ -96,38 +102,62 @@ final class CampaignRun {
         asked.isPresent()
             ? asked.get()
             : SeedRange.from(folder.orElseThrow().firstSeed(done.isEmpty() ? fresh : done.first()));
+    // With a time limit, only the first seed is sure to run.
     long maxNanos = options.maxNanos(line);
-    long startNanos = System.nanoTime();
+    long sure = maxNanos == CampaignProgress.UNLIMITED ? range.last() : range.first();
+    Supplier<Workers> ready =
+        () -> workers.apply(Determinism.firstTwice(range.first(), sure), before.totals());
+    Budget budget = new Budget(System::nanoTime, maxNanos);
+    return runSeeds(before, folder, range, budget, ready, this::report);
+  }
+
+  /**
+   * Runs the seeds that the campaign lacks, and prints progress and failures. With {@code
+   * --changed}, the first failure ends it.
+   *
+   * @param report prints the result, unless the campaign is aborted; returns whether it has passed
+   */
+  boolean runSeeds(
+      CampaignSummary before,
+      Optional<CampaignFolder> folder,
+      SeedRange range,
+      Budget budget,
+      Supplier<Workers> workers,
+      Predicate<CampaignSummary> report)
+      throws IOException, InterruptedException {
+    long startNanos = budget.clock.getAsLong();
     SeedQueue seeds =
         new SeedQueue(
-            range.first(), range.last(), done, () -> System.nanoTime() - startNanos >= maxNanos);
+            range.first(),
+            range.last(),
+            before.totals().seeds(),
+            () -> budget.clock.getAsLong() - startNanos >= budget.maxNanos);
     if (seeds.left() == 0) {
       CampaignSummary whole = before.unfinished(false);
       if (folder.isPresent() && before.isUnfinished()) {
         folder.get().save(whole);
       }
-      return report(whole);
+      return report.test(whole);
     }
+    long count = options.range(line).isPresent() ? seeds.left() : CampaignProgress.UNLIMITED;
     CampaignProgress progress =
-        new CampaignProgress(
-            line.getErr(),
-            System::nanoTime,
-            asked.isPresent() ? seeds.left() : CampaignProgress.UNLIMITED,
-            maxNanos);
+        new CampaignProgress(line.getErr(), budget.clock, count, budget.maxNanos);
     CampaignMonitor watch =
-        new CampaignMonitor(plans(before), folder, seeds, progress, failuresOut(line, json));
-    // With a time limit, only the first seed is sure to run.
-    long sure = maxNanos == CampaignProgress.UNLIMITED ? range.last() : range.first();
-    Workers ready = workers.apply(Determinism.firstTwice(range.first(), sure), before.totals());
+        new CampaignMonitor(plans(before), folder, seeds, progress, failuresOut());
+    Workers ready = workers.get();
     Campaign campaign = new Campaign(before);
+    Totals totals = campaign.summary().totals();
+    boolean endsAtFailure = options.search().revision().isPresent();
     try (ShutdownLatch ctrlC = new ShutdownLatch()) {
-      CampaignSummary after;
       try {
-        campaign.run(ready, seeds, watch, ctrlC::isRequested);
+        campaign.run(
+            ready,
+            seeds,
+            watch,
+            () -> ctrlC.isRequested() || (endsAtFailure && !totals.failed().isEmpty()));
       } catch (CampaignAborted aborted) {
         progress.clear();
         if (!ctrlC.isRequested()) {
-          Totals totals = campaign.summary().totals();
           note(
               "apex: the campaign ended after "
                   + totals.runs()
@@ -139,14 +169,13 @@ final class CampaignRun {
         }
       } finally {
         progress.clear();
-        after = campaign.summary();
-        watch.save(after);
+        watch.save(campaign.summary());
       }
       if (ctrlC.isRequested()) {
         note("stopped; the report has only the seeds that ended");
         noteSeeds("began and did not end", seeds.inFlight());
       }
-      return report(after);
+      return report.test(campaign.summary());
     }
   }
 
@@ -156,7 +185,7 @@ final class CampaignRun {
   }
 
   private void printFailures(CampaignSummary summary) {
-    PrintWriter out = failuresOut(line, json);
+    PrintWriter out = failuresOut();
     for (FailedSeed failure : summary.totals().failures()) {
       out.print(Reports.failure(failure, summary.replayOptions()));
       out.print(plans(summary).line(failure.seed()));
@@ -169,7 +198,7 @@ final class CampaignRun {
   }
 
   /** Discards the failure text in JSON mode, because the JSON includes the failures. */
-  static PrintWriter failuresOut(CommandLine line, boolean json) {
+  private PrintWriter failuresOut() {
     return json ? new PrintWriter(Writer.nullWriter()) : line.getOut();
   }
 

@@ -4,26 +4,24 @@ import com.sun.management.OperatingSystemMXBean;
 import io.apexkv.console.shell.Installation;
 import io.apexkv.sim.campaign.AimedWork;
 import io.apexkv.sim.campaign.BuildIdentity;
-import io.apexkv.sim.campaign.Campaign;
 import io.apexkv.sim.campaign.CampaignSummary;
 import io.apexkv.sim.campaign.KernelWork;
 import io.apexkv.sim.campaign.LocalWorkers;
 import io.apexkv.sim.campaign.PlanOptions;
-import io.apexkv.sim.campaign.SeedQueue;
-import io.apexkv.sim.campaign.SeedSet;
+import io.apexkv.sim.campaign.Workers;
+import io.apexkv.sim.cli.CampaignRun.Budget;
 import io.apexkv.sim.mutants.LineProbes;
 import io.apexkv.sim.search.AimedSearch;
 import io.apexkv.sim.world.SubjectFactory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 
 /** {@code apex sim --changed}: a campaign on the changed code, which ends at its first failure. */
-record ChangedRun(CommandLine line, CampaignOptions options, boolean json) {
+record ChangedRun(CommandLine line, CampaignOptions options, CampaignRun campaign, boolean json) {
 
   static final String OPTION = "--changed";
 
@@ -41,54 +39,30 @@ record ChangedRun(CommandLine line, CampaignOptions options, boolean json) {
     LineProbes probes = new LineProbes(change.sources());
     AimedSearch search = new AimedSearch(probes.probes(), options.search().firstPlans());
     // Nothing is stored or merged, so the build needs no fingerprint.
-    CampaignSummary summary =
+    CampaignSummary empty =
         CampaignSummary.empty(
             new BuildIdentity("", "", ""), KernelWork.options(PlanOptions.NONE, off));
-    if (!change.sources().isEmpty() || !options.search().firstPlans().isEmpty()) {
-      summary = run(summary, new AimedWork(search, probes, kernels, off));
+    Predicate<CampaignSummary> report =
+        after -> print(new ChangeReport(revision, change, probes.probes(), search, after));
+    if (change.sources().isEmpty() && options.search().firstPlans().isEmpty()) {
+      return report.test(empty);
     }
-    ChangeReport report = new ChangeReport(revision, change, probes.probes(), search, summary);
+    Optional<SeedRange> asked = options.range(line);
+    boolean countsCpu = asked.isEmpty() && options.maxNanos(line) == CampaignProgress.UNLIMITED;
+    OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    Budget budget =
+        countsCpu
+            ? new Budget(system::getProcessCpuTime, CPU_NANOS)
+            : new Budget(System::nanoTime, options.maxNanos(line));
+    int jobs = countsCpu ? Math.min(options.jobs(), MAX_JOBS) : options.jobs();
+    SeedRange range = asked.orElseGet(() -> SeedRange.from(CampaignRun.freshSeed()));
+    Workers workers = new LocalWorkers(jobs, new AimedWork(search, probes, kernels, off));
+    return campaign.runSeeds(empty, Optional.empty(), range, budget, () -> workers, report);
+  }
+
+  private boolean print(ChangeReport report) {
     line.getOut().println(json ? report.json() : report.text());
     line.getOut().flush();
     return report.passed();
-  }
-
-  private CampaignSummary run(CampaignSummary empty, AimedWork work)
-      throws IOException, InterruptedException {
-    Optional<SeedRange> asked = options.range(line);
-    boolean countsCpu = asked.isEmpty() && options.maxNanos(line) == CampaignProgress.UNLIMITED;
-    long maxNanos = countsCpu ? CPU_NANOS : options.maxNanos(line);
-    LongSupplier clock =
-        countsCpu
-            ? ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)::getProcessCpuTime
-            : System::nanoTime;
-    long startNanos = clock.getAsLong();
-    SeedRange range = asked.orElseGet(() -> SeedRange.from(CampaignRun.freshSeed()));
-    SeedQueue seeds =
-        new SeedQueue(
-            range.first(),
-            range.last(),
-            new SeedSet(),
-            () -> clock.getAsLong() - startNanos >= maxNanos);
-    long count = asked.isPresent() ? seeds.left() : CampaignProgress.UNLIMITED;
-    CampaignProgress progress = new CampaignProgress(line.getErr(), clock, count, maxNanos);
-    CampaignMonitor monitor =
-        new CampaignMonitor(
-            new ShrunkPlans(empty, List.of()),
-            Optional.empty(),
-            seeds,
-            progress,
-            CampaignRun.failuresOut(line, json));
-    Campaign campaign = new Campaign(empty);
-    try (ShutdownLatch ctrlC = new ShutdownLatch()) {
-      campaign.run(
-          new LocalWorkers(countsCpu ? Math.min(options.jobs(), MAX_JOBS) : options.jobs(), work),
-          seeds,
-          monitor,
-          () -> ctrlC.isRequested() || !campaign.summary().totals().failed().isEmpty());
-    } finally {
-      progress.clear();
-    }
-    return campaign.summary();
   }
 }

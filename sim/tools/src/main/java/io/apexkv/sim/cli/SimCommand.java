@@ -199,12 +199,12 @@ public final class SimCommand implements Callable<Integer> {
       if (one != null) {
         return runOne(line, one);
       }
+      CampaignRun run = new CampaignRun(line, campaign, page, json);
       Optional<String> revision = campaign.search().revision();
       if (revision.isPresent()) {
-        ChangedRun aimed = new ChangedRun(line, campaign, json);
+        ChangedRun aimed = new ChangedRun(line, campaign, run, json);
         return aimed.run(checkout, revision.get(), factory, checks.off(line)) ? PASSED : FAILED;
       }
-      CampaignRun run = new CampaignRun(line, campaign, page, json);
       return (campaign.isMerge() ? run.merge() : runMany(line, run)) ? PASSED : FAILED;
     } catch (CampaignRefused refused) {
       throw new ParameterException(line, refused.getMessage(), refused);

@@ -1,6 +1,6 @@
 package io.apexkv.sim.mutants;
 
-import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 
 /**
  * A thread that counts its hits of {@link LineProbes}, so that concurrent runs share one kernel.
@@ -15,9 +15,14 @@ public final class LineHits extends Thread {
     setDaemon(true);
   }
 
-  /** Runs each task on a new thread, which adds to these counters by probe. */
-  public static Executor counting(long[] hits) {
-    return work -> new LineHits(hits, work).start();
+  /** Creates threads that each have their own counters for so many probes. */
+  public static ThreadFactory counting(int probes) {
+    return work -> new LineHits(new long[probes], work);
+  }
+
+  /** By probe: a copy of the counters of the current thread, which must be of this class. */
+  public static long[] soFar() {
+    return ((LineHits) Thread.currentThread()).hits.clone();
   }
 
   /** Called by instrumented code. */

@@ -18,6 +18,7 @@ public final class MutantLoader extends ClassLoader {
   /** What inside and outside speak to each other with. */
   private static final Set<String> SHARED =
       Set.of(
+          LineHits.class.getName(),
           SeedRunner.class.getName(),
           SeedResult.class.getName(),
           PlanRunner.class.getName(),

@@ -5,18 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.console.shell.Installation;
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.sim.mutants.ChangedSource;
 import io.apexkv.sim.mutants.Sources;
 import io.apexkv.sim.run.KernelSubject;
+import io.apexkv.sim.world.Lateness;
+import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Serializable;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -140,6 +146,35 @@ class ChangedCommandTest {
     assertTrue(report.contains("reached:\n  " + KNOBS + "\n      " + lineOf(NEVER) + "\n"), report);
     assertTrue(report.contains("lines changed since HEAD: 2, reached: 1\n"), report);
     assertTrue(report.lines().allMatch(line -> line.length() <= 80), report);
+  }
+
+  /** Its kernels never finish booting. */
+  private record Stuck() implements SubjectFactory, Serializable {
+    @Override
+    public byte[] format(Config config) {
+      return KernelSubject.FACTORY.format(config);
+    }
+
+    @Override
+    public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
+      while (!Thread.currentThread().isInterrupted()) {
+        Thread.yield();
+      }
+      throw new CancellationException();
+    }
+  }
+
+  @Test
+  void aHangIsLocatedInTheRunAndNotInAThreadThatWaitsForIt() throws IOException {
+    changeFrom(SOURCE.replace(COMMON, "old();"));
+    System.setProperty("apex.seedSeconds", "1");
+    try {
+      String report = run(1, new Stuck(), "--changed --seeds 1..1");
+      assertTrue(report.contains("FAILED seed 1, check hang"), report);
+      assertFalse(report.contains("Unsafe.park"), report);
+    } finally {
+      System.clearProperty("apex.seedSeconds");
+    }
   }
 
   @Test
