@@ -140,6 +140,20 @@ class EtcdAuthTest {
   }
 
   @Test
+  void aRoleKeepsEachTypeOfPermissionOnEachShapeOfRange() {
+    for (Permission.Type type :
+        List.of(Permission.Type.READ, Permission.Type.WRITE, Permission.Type.READWRITE)) {
+      for (String key : List.of("\0", "a")) {
+        for (String end : List.of("", "\0", "b", "c")) {
+          var ranges = List.of(EtcdPermissions.of(permission(type, key, end)));
+          RoleRow role = EtcdPermissions.replace(users.role("mixed"), 7, ranges);
+          assertEquals(ranges, EtcdPermissions.of(role, 7));
+        }
+      }
+    }
+  }
+
+  @Test
   void aHashOfOurOwnSurvivesRepeatedCopiesIntoOneTable() {
     String own = Secrets.ofPassword("older", 1).text();
     EtcdAuth old = new EtcdAuth(List.of(user("app", HASH), user("old", own)), List.of(), false);

@@ -32,7 +32,7 @@ class ReceiveBufferTest {
     public int read(ByteBuffer into) {
       int count = into.remaining();
       if (random.nextInt(4) == 0) {
-        count = random.nextInt(count + 1);
+        count = random.nextBoolean() ? 0 : random.nextInt(count + 1);
       }
       for (int i = 0; i < count; i++) {
         into.put(byteAt(sent++));

@@ -168,6 +168,42 @@ class RedisRepliesTest {
     assertEquals("*[\"" + value + "\", $-1, \"" + value + "\"]", client.call("MGET a b a"));
   }
 
+  /**
+   * RENAME in MULTI writes the value and the TTL that the port predicts from the earlier commands.
+   */
+  @Test
+  void aTransactionLeavesWhatItsCommandsLeaveOneByOne() throws IOException {
+    List<String> writes =
+        List.of(
+            "SET a 1 EX 20000",
+            "SET a 2",
+            "SET a 3 KEEPTTL",
+            "APPEND a 4",
+            "INCR a",
+            "EXPIRE a 30000 GT",
+            "PERSIST a",
+            "DEL a");
+    for (String first : writes) {
+      for (String second : writes) {
+        List<String> commands = List.of(first, second, "SETNX a 5", "RENAME a b");
+        List<String> queued = new ArrayList<>(commands);
+        queued.addFirst("MULTI");
+        queued.add("EXEC");
+        assertEquals(stateAfter(commands), stateAfter(queued), commands::toString);
+      }
+    }
+  }
+
+  /** The value of b, and its TTL in units that no pause of the test changes. */
+  private String stateAfter(List<String> commands) throws IOException {
+    client.call("SET a 0 EX 10000");
+    for (String command : commands) {
+      client.call(command);
+    }
+    long seconds = Long.parseLong(client.call("TTL b").substring(1));
+    return client.call("GET b") + " " + Math.ceilDiv(seconds, 10_000);
+  }
+
   @Test
   void manyKeysAreReadAndDeleted() throws IOException {
     nodes.fill("k", 100);
