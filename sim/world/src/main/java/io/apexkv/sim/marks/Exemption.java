@@ -86,7 +86,8 @@ public enum Exemption implements Mark {
   DELAYED_HOT_KEY_CLIENT(
       527, "The last client's frame is still on the network, so others may lead by 25 more."),
   OVERLOADED_COORDINATOR(
-      527, "A coordinator with a tiny heap rejects requests, in no fair order. `hot-keys` is off."),
+      527,
+      "A coordinator with a tiny heap has rejected a request during `hot-keys`, which then ends."),
   APPLYING_BACKLOG(
       600, "A node has applied 50 entries during 100 flushes that `busy-loop` counts as empty."),
   OVERTAKEN_GET(

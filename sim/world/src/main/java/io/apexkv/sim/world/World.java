@@ -290,9 +290,8 @@ public final class World {
   public SortedMap<String, Long> marks() {
     SortedMap<String, Long> hits = new TreeMap<>(marks);
     for (KnobMark mark : KnobMark.ALL) {
-      long count = reachedKnobs[mark.knob().ordinal()];
-      // Only lowered knobs count, because stored scenario traces list their marks.
-      if (count > 0 && plan.cluster().lowers(mark.knob())) {
+      long count = timesReached(mark.knob());
+      if (count > 0) {
         hits.put(mark.label(), count);
       }
     }
@@ -394,6 +393,11 @@ public final class World {
   private void reached(Knob knob) {
     reachedKnobs[knob.ordinal()]++;
     limitsReached++;
+  }
+
+  /** Only lowered knobs count, because stored scenario traces list their marks. */
+  public long timesReached(Knob knob) {
+    return plan.cluster().lowers(knob) ? reachedKnobs[knob.ordinal()] : 0;
   }
 
   /** How often kernels have reached the limit of any knob. */

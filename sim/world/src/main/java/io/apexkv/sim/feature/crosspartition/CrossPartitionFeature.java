@@ -1,7 +1,6 @@
 package io.apexkv.sim.feature.crosspartition;
 
 import io.apexkv.checker.transactions.Submission;
-import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
@@ -133,10 +132,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   @Override
   public void settle() {
     Cluster cluster = context.plan().cluster();
-    boolean mayReject =
-        cluster.lowers(Knob.TXN_COORDINATOR_BYTES)
-            || (cluster.lowers(Knob.READ_PLAN_BYTES) && cluster.hasFewChunks());
-    if (isEnabled(world) && !world.exempts(Exemption.OVERLOADED_COORDINATOR, mayReject)) {
+    if (isEnabled(world)) {
       new HotKeys(context, bank).run();
     }
     if (isEnabled(world) && !cluster.hasFewChunks()) {

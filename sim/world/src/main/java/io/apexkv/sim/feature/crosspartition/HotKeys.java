@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.crosspartition;
 
 import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.SimClient;
@@ -8,6 +9,7 @@ import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.marks.Exemption;
 import io.apexkv.sim.oracle.Oracle;
 import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,11 +36,13 @@ final class HotKeys extends Oracle {
   private long elections = -1;
 
   private int allowedLead = MAX_LEAD;
+  private final long earlierRejections;
 
   /** A full memory owes only reads, which lock their keys too. */
   HotKeys(RunContext context, Bank bank) {
     super(NAME);
     this.context = context;
+    earlierRejections = rejections();
     boolean isFull =
         context
             .world()
@@ -73,7 +77,7 @@ final class HotKeys extends Oracle {
   private void awaitRound() {
     clients.forEach(HotKeyClient::resetSuccesses);
     allowedLead = MAX_LEAD;
-    await(() -> successes().contains(0) ? starvation() : null);
+    await(() -> successes().contains(0) && !isOverloaded() ? starvation() : null);
   }
 
   private void checkLead() {
@@ -82,13 +86,26 @@ final class HotKeys extends Oracle {
     if (knowLeaders
         && successes.contains(0)
         && Collections.max(successes) > allowedLead
-        && context.isOn(NAME)) {
+        && context.isOn(NAME)
+        && !isOverloaded()) {
       boolean isStarved = clients.stream().anyMatch(HotKeyClient::waitsForServers);
       if (!context.world().exempts(Exemption.DELAYED_HOT_KEY_CLIENT, !isStarved)) {
         throw starvation();
       }
       allowedLead += MAX_LEAD;
     }
+  }
+
+  private boolean isOverloaded() {
+    return context
+        .world()
+        .exempts(Exemption.OVERLOADED_COORDINATOR, rejections() > earlierRejections);
+  }
+
+  private long rejections() {
+    World world = context.world();
+    return world.timesReached(Knob.TXN_COORDINATOR_BYTES)
+        + world.timesReached(Knob.READ_PLAN_BYTES);
   }
 
   private List<Integer> successes() {
