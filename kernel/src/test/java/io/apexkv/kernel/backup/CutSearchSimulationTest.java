@@ -73,6 +73,9 @@ final class CutSearchSimulationTest {
     long answeredRound;
     long confirmedRound;
 
+    /** Whether it was deposed when it last reported a position that a cut could have. */
+    boolean isFalseCandidate;
+
     Leader(int node, long term, List<Entry> inherited) {
       this.node = node;
       this.term = term;
@@ -226,6 +229,10 @@ final class CutSearchSimulationTest {
             runs.mark("a write comes between two collects");
           }
           rows.add(leader.position(group.number));
+          if (pauseMillis > 0) {
+            leader.isFalseCandidate =
+                leader.term < group.newest.term && leader.appliedIndex == leader.log.size();
+          }
           reports.put(rows.getLast(), new Report(leader.term < group.newest.term, collectedAt));
           runs.step("node %d answers a pause of %d ms with %s", node, pauseMillis, rows.getLast());
         }
@@ -265,6 +272,7 @@ final class CutSearchSimulationTest {
           group.byNode[node] = null;
         }
         case 2, 3 -> {
+          group.newest.answeredRound = ++group.newest.sentRound; // its answers are in flight
           elect(group);
           isUnreachable[group.newest.node] = true;
           runs.step("the client loses node %d", group.newest.node);
@@ -303,7 +311,7 @@ final class CutSearchSimulationTest {
         }
         default -> {
           if (isNewest || random.nextInt(8) == 0) { // a deposed leader's answers are very late
-            takeAnswers(group, leader, isNewest);
+            takeAnswers(group, leader);
           }
         }
       }
@@ -320,8 +328,8 @@ final class CutSearchSimulationTest {
       }
     }
 
-    private void takeAnswers(Group group, Leader leader, boolean isNewest) {
-      if (!isNewest && leader.confirmedRound < leader.answeredRound) {
+    private void takeAnswers(Group group, Leader leader) {
+      if (leader.isFalseCandidate && leader.confirmedRound < leader.answeredRound) {
         runs.mark("a deposed leader's last round is confirmed late");
       }
       leader.confirmedRound = leader.answeredRound;
