@@ -21,6 +21,8 @@ public enum Knob {
   APPLY_BACKLOG_ENTRIES(32),
   /** Log that a lagging applier reads from disk at once. */
   APPLY_READ_BYTES(1 << 20),
+  /** Keys of unapplied entries that are read from disk in one batch: enough to keep it busy. */
+  APPLY_AHEAD_KEYS(256),
   /** Expired keys that one entry deletes. */
   EXPIRY_BATCH_KEYS(1024, Scope.CLUSTER),
   /** Expired items that one tick with a horizon deletes. */

@@ -53,7 +53,8 @@ final class ReplicaSubsystem {
     pace = budgets.pace();
     ProposalGate.Factory gates =
         new ProposalGate.Factory(config, clock, life, slabs, budgets, pause);
-    appliers = new ApplyScheduler(clock, raft.groups, raft.log, storage.snapshots, slabs);
+    appliers =
+        new ApplyScheduler(clock, raft.groups, raft.log, storage.snapshots, slabs, config.knobs());
     histories = new Histories(config, clock, node.pools().memory(), clients.link, outbox);
     services =
         new GroupServices(

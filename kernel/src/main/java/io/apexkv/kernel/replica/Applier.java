@@ -1,6 +1,7 @@
 package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Group;
@@ -53,6 +54,7 @@ final class Applier implements WriteBackpressure {
   private final EntryMachine machine;
   private final Snapshots snapshots;
   private final Slabs slabs;
+  private final Knobs knobs;
   private final long number;
   private final EntryRun entryRun;
   private final Ahead ahead;
@@ -75,9 +77,11 @@ final class Applier implements WriteBackpressure {
       EntryMachine machine,
       LogView log,
       Snapshots snapshots,
-      Slabs slabs) {
+      Slabs slabs,
+      Knobs knobs) {
     this.clock = clock;
     this.slabs = slabs;
+    this.knobs = knobs;
     this.group = group;
     this.machine = machine;
     this.snapshots = snapshots;
@@ -225,11 +229,11 @@ final class Applier implements WriteBackpressure {
     if (touched > applied) {
       return;
     }
-    long end = Math.min(group.view().commitIndex(), applied + ahead.keys());
+    long end = Math.min(group.view().commitIndex(), applied + ahead.keys(knobs));
     touched = applied + 1;
     machine.addKey(ahead, entry.buffer(), entry.offset());
     next.set(entry.buffer(), entry.offset());
-    while (touched < end && !ahead.isFull() && findFollowing()) {
+    while (touched < end && !ahead.isFull(knobs) && findFollowing()) {
       machine.addKey(ahead, next.buffer(), next.offset());
       touched++;
     }
@@ -259,8 +263,8 @@ final class Applier implements WriteBackpressure {
       batchAfter = touched;
       ahead.touch();
     }
-    long end = Math.min(group.view().lastIndex(), applied + ahead.keys());
-    while (touched < end && !ahead.isFull() && group.entryInTail(touched + 1, next)) {
+    long end = Math.min(group.view().lastIndex(), applied + ahead.keys(knobs));
+    while (touched < end && !ahead.isFull(knobs) && group.entryInTail(touched + 1, next)) {
       machine.addKey(ahead, next.buffer(), next.offset());
       touched++;
     }

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupSet;
@@ -40,6 +41,7 @@ public final class ApplyScheduler {
   private final LogView log;
   private final Snapshots snapshots;
   private final Slabs slabs;
+  private final Knobs knobs;
   private final ArrayList<Place> places = new ArrayList<>();
 
   /** By place: when a group must run even without input. */
@@ -52,8 +54,14 @@ public final class ApplyScheduler {
   private int flushFrom;
 
   public ApplyScheduler(
-      KernelClock clock, Groups groups, LogView log, Snapshots snapshots, Slabs slabs) {
+      KernelClock clock,
+      Groups groups,
+      LogView log,
+      Snapshots snapshots,
+      Slabs slabs,
+      Knobs knobs) {
     this.slabs = slabs;
+    this.knobs = knobs;
     this.clock = clock;
     this.groups = groups;
     this.log = log;
@@ -62,7 +70,7 @@ public final class ApplyScheduler {
 
   /** Creates the applier of a new group, for {@link #add}. */
   Applier create(Group raft, EntryMachine machine) {
-    return new Applier(clock, raft, machine, log, snapshots, slabs);
+    return new Applier(clock, raft, machine, log, snapshots, slabs, knobs);
   }
 
   /** The group takes part in flushes and snapshots from now on. */

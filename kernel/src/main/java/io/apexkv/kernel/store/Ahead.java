@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -9,9 +11,6 @@ public final class Ahead {
 
   /** So many that their loads fit between the processor and memory. */
   public static final int KEYS = 16;
-
-  /** So many reads keep a disk busy. */
-  private static final int COLD_KEYS = 256;
 
   private final Engine engine;
   private final ValueRef unused = new ValueRef();
@@ -50,8 +49,8 @@ public final class Ahead {
   }
 
   /** How many keys are worth being added at a time. */
-  public int keys() {
-    return readsDisk() ? COLD_KEYS : KEYS;
+  public int keys(Knobs knobs) {
+    return readsDisk() ? knobs.get(Knob.APPLY_AHEAD_KEYS) : KEYS;
   }
 
   /** Whether adding a key may start a disk read. Only then is it worth adding keys early. */
@@ -71,8 +70,8 @@ public final class Ahead {
   }
 
   /** Whether further disk reads before the next {@link #touch} could evict earlier ones. */
-  public boolean isFull() {
-    return addedKeys >= COLD_KEYS;
+  public boolean isFull(Knobs knobs) {
+    return !knobs.allows(Knob.APPLY_AHEAD_KEYS, addedKeys);
   }
 
   /** Touches what was added since. */

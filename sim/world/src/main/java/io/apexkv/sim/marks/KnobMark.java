@@ -111,7 +111,8 @@ public record KnobMark(Knob knob) implements Mark {
       case SCAN_PAGE_BYTES -> Needs.TRANSACTIONS.or(quorum);
       case DIGEST_PAGE_KEYS, DIGEST_PAGE_BYTES, SCRUB_READ_BLOCKS, REPAIR_ROUND_GROUPS ->
           Needs.any(FaultKind.DAMAGE, FaultKind.ALTER);
-      case MEMTABLE_FLUSH_BYTES,
+      case APPLY_AHEAD_KEYS,
+          MEMTABLE_FLUSH_BYTES,
           MEMTABLE_EVICTIONS,
           COMPACTION_BYTES,
           COMPACTION_URGENT_RUNS,
@@ -167,7 +168,7 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_EXPIRED_LEASES,
           MVCC_EXPIRED_KEYS ->
           Needs.HISTORY;
-      // These limits exempt a plan from the check of hot keys, so few plans have them.
+      // These limits often end the check of hot keys, so few plans have them.
       case READ_PLAN_BYTES, TXN_COORDINATOR_BYTES ->
           Needs.clients(ExtraWorkload.CROSS_PARTITION).and(plan -> plan.seed() % 5 == 0);
       case READ_PAGE_BYTES, TXN_SLICE_CLAUSES -> Needs.clients(ExtraWorkload.CROSS_PARTITION);
