@@ -158,7 +158,7 @@ class ChangedCommandTest {
     @Override
     public Subject boot(Config config, int level, long seed, Host host, Lateness lateness) {
       while (!Thread.currentThread().isInterrupted()) {
-        Thread.yield();
+        Thread.onSpinWait();
       }
       throw new CancellationException();
     }
