@@ -451,6 +451,11 @@ public final class Kernel implements Inputs {
     return groups.group(group).view();
   }
 
+  /** The log time of a group's last applied entry. */
+  public long logTimeMillis(long group) {
+    return replicas.services.get(group).state().sessions().logTimeMillis();
+  }
+
   /** Digest of a group's sessions: equal on all replicas at equal applied index. */
   public long sessionDigest(long group) {
     return replicas.services.get(group).state().sessions().digest();

@@ -279,7 +279,10 @@ final class SnapshotImage extends Oracle {
       ByteBuffer all = image.items();
       digest = 31 * items(all, 0, all.limit()) + sessions(payload, sessionBytes);
     }
-    long state = group == ClusterMap.GROUP ? StateDigests.ofMap(newestVersion(items)) : digest;
+    long state =
+        group == ClusterMap.GROUP
+            ? StateDigests.ofMap(newestVersion(items))
+            : StateDigests.of(digest, header.getLong(32));
     if (known != StateDigests.UNKNOWN && !digests.isSame(node, group, state, known)) {
       throw violation(snapshot + " is not the state that replicas had there");
     }

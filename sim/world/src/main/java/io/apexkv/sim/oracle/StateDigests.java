@@ -29,6 +29,11 @@ public final class StateDigests extends Oracle {
   /** What {@link #known} answers if no state of an index was seen. */
   static final long UNKNOWN = 0;
 
+  /** What stands for the state of a partition: the digest of its contents, and its log time. */
+  public static long of(long contents, long logTimeMillis) {
+    return contents + (logTimeMillis << 1);
+  }
+
   /** What stands for the state of group 0. {@link EqualMaps} compares the maps of a version. */
   public static long ofMap(long version) {
     return version << 1;

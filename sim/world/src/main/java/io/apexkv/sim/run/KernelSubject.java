@@ -405,7 +405,9 @@ public final class KernelSubject implements Subject {
       if (view.group() == ClusterMap.GROUP) {
         return StateDigests.ofMap(Math.max(kernel.mapVersion(), kernel.users().version()));
       }
-      return 31 * engines.digest(view.group()) + kernel.sessionDigest(view.group());
+      long contents = 31 * engines.digest(view.group()) + kernel.sessionDigest(view.group());
+      return StateDigests.of(
+          contents, appliedIndex() == 0 ? 0 : kernel.logTimeMillis(view.group()));
     }
   }
 }
