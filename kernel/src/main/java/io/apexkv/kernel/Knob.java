@@ -52,6 +52,8 @@ public enum Knob {
   TXN_PREFETCH_BYTES(32 << 20),
   /** From this size on, a long transaction waits for that heap. Shorter ones block only briefly. */
   TXN_PREFETCH_WAIT_BYTES(64 << 10),
+  /** How long a partition records its changes after a page of a scan, for a watch that follows. */
+  SCAN_RECORDING_MILLIS(30_000),
   /** Changes that all watches send in one flush. */
   WATCH_FLUSH_BYTES(1 << 20),
   /** Changes that a watch sends in one round-robin turn. */

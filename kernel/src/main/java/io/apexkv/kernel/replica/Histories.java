@@ -2,7 +2,10 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.SpareMemory;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.clients.ForwardLink;
 import io.apexkv.kernel.peer.Outbox;
@@ -29,9 +32,6 @@ public final class Histories {
   /** How long a group records after its last watch. */
   static final long LINGER_NANOS = 300_000_000_000L;
 
-  /** How long it records after a page of a scan, on the node that made it. */
-  private static final long SCAN_LINGER_NANOS = 30_000_000_000L;
-
   private static final long ROUND_NANOS = 1_000_000_000L;
   private static final int FRAME_BYTES = ClientFrame.HEADER_BYTES + 8;
 
@@ -49,6 +49,7 @@ public final class Histories {
   /** The keys that cross-partition reads observe. */
   public final ReadSets readSets;
 
+  private final Knobs knobs;
   private final Placement placement;
   private final KernelClock clock;
   private final ChangeRing ring;
@@ -66,6 +67,7 @@ public final class Histories {
 
   public Histories(
       Config config, KernelClock clock, SpareMemory memory, ForwardLink link, Outbox outbox) {
+    knobs = config.knobs();
     placement = config.placement();
     readSets = new ReadSets(config.timing(), clock);
     this.clock = clock;
@@ -109,7 +111,7 @@ public final class Histories {
 
   /** A client gets a page of a group here, and may want to watch from its index on. */
   void scanned(long group) {
-    demand(group, SCAN_LINGER_NANOS);
+    demand(group, knobs.get(Knob.SCAN_RECORDING_MILLIS) * 1_000_000L);
   }
 
   private Demand demand(long group, long nanos) {
@@ -143,6 +145,7 @@ public final class Histories {
       if (of(group).hasWatches()) {
         wantedHere(group);
       } else if (demands.valueAt(i).untilNanos <= clock.nowNanos()) {
+        knobs.reached(Knob.SCAN_RECORDING_MILLIS);
         of(group).stopRecording();
         demands.remove(group);
       }
@@ -158,11 +161,16 @@ public final class Histories {
     return roundAtNanos;
   }
 
-  /** Checks the read sets, and each group's history. */
+  /** Checks the read sets, and each group's history against its demand. */
   public void audit() {
     readSets.audit();
     for (int i = histories.first(); i >= 0; i = histories.next(i)) {
       histories.valueAt(i).audit();
+      Check.that(
+          histories.valueAt(i).isRecording() == demands.containsKey(histories.keyAt(i)),
+          "a group records exactly while that is demanded");
     }
+    Check.that(
+        demands.isEmpty() || roundAtNanos <= clock.nowNanos() + ROUND_NANOS, "a round is due");
   }
 }

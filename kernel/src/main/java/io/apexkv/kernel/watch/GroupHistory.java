@@ -53,6 +53,10 @@ public final class GroupHistory {
 
   private long lastSerial;
   private long floor;
+
+  /** The version of the last change, recorded or not. */
+  private long lastVersion;
+
   private long jumps;
   private boolean isRecording;
 
@@ -82,7 +86,7 @@ public final class GroupHistory {
     return clock.logTimeMillis();
   }
 
-  boolean isRecording() {
+  public boolean isRecording() {
     return isRecording;
   }
 
@@ -118,6 +122,7 @@ public final class GroupHistory {
   /** A change of this version is not kept. */
   void miss(long version) {
     floor = version;
+    lastVersion = version;
   }
 
   /**
@@ -281,6 +286,7 @@ public final class GroupHistory {
   }
 
   private void extendSpans(long version) {
+    lastVersion = version;
     if (!spans.isEmpty() && ring.areInOneChunk(spans.get(spans.size() - 2), lastLink)) {
       spans.set(spans.size() - 1, version);
     } else {
@@ -300,6 +306,8 @@ public final class GroupHistory {
   /** Checks the spans against the ring, and the topics against the watches. */
   public void audit() {
     Check.that(isRecording || watches.isEmpty(), "a watched group records its changes");
+    Check.that(
+        accountsFor(lastVersion), "the last change is kept, or counts as missing", lastVersion);
     for (int i = 0; i < spans.size(); i += 2) {
       long link = spans.get(i);
       Check.that(i == 0 || spans.get(i - 2) < link, "spans are in the order of the ring");
