@@ -23,11 +23,4 @@ public record Grant(Permission permission, int keyspace, String prefix) {
   boolean isIn(int otherKeyspace) {
     return keyspace == EVERY_KEYSPACE || keyspace == otherKeyspace;
   }
-
-  /** Whether this grant allows everything that {@code other} does. */
-  boolean covers(Grant other) {
-    return permission.includes(other.permission)
-        && isIn(other.keyspace)
-        && other.prefix.startsWith(prefix);
-  }
 }

@@ -166,21 +166,14 @@ public final class Permissions {
 
   /** Whether these permissions allow everything that {@code others} do. */
   public boolean covers(Permissions others) {
-    for (Grant other : others.grants) {
-      if (!covers(other)) {
+    for (int i = 0; i < others.lowers.length; i++) {
+      Grant other = others.grants.get(i);
+      ByteBuffer prefix = others.lowers[i];
+      if (!hasPrefix(other.permission(), other.keyspace(), prefix, 0, prefix.capacity())) {
         return false;
       }
     }
     return true;
-  }
-
-  private boolean covers(Grant other) {
-    for (Grant grant : grants) {
-      if (grant.covers(other)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /** The error for a missing key permission. It names no key, so it is safe to log. */
