@@ -599,6 +599,7 @@ public final class Kernel implements Inputs {
     cluster.audit();
     frontend.audit();
     replicas.audit();
+    repair.ranges.audit();
 
     QuorumNode local = replicas.keyspaces.node();
     if (local != null) {

@@ -285,6 +285,11 @@ public final class RangeRepair implements PeerReceiver, LostStateRecovery.Observ
     }
   }
 
+  /** Checks the pages for peers against the reads of the tables. */
+  public void audit() {
+    Check.that(pagesInFlight <= lsm.rangeReads(), "each page in flight has a read", pagesInFlight);
+  }
+
   private void respond(int peer, RangeFrame.Request request, RangePage page) {
     boolean isKnown =
         !page.isPartial()

@@ -539,6 +539,11 @@ public final class LsmStore implements SnapshotListener {
     scheduler.forEachHeldResource(visitor);
   }
 
+  /** The range reads in flight. */
+  public int rangeReads() {
+    return scheduler.pages();
+  }
+
   /** Checks the versions and totals of all trees, and what they share. */
   public void audit() {
     long pinnedBytes = 0;

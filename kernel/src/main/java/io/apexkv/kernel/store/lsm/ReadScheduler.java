@@ -84,6 +84,10 @@ final class ReadScheduler {
     }
   }
 
+  int pages() {
+    return pages;
+  }
+
   boolean admitsScan() {
     return knobs.allows(Knob.CONCURRENT_RANGE_READS, pages);
   }
