@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.crosspartition;
 
 import io.apexkv.checker.transactions.Submission;
+import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
@@ -137,6 +138,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
     }
     if (isEnabled(world) && !cluster.hasFewChunks()) {
       ReadProgress.check(context, bank);
+      boolean mayReject = cluster.lowers(Knob.TXN_COORDINATOR_BYTES);
       if (context.plan().workload().has(ExtraWorkload.COUNTS)
           && !mayReject
           && world.newestMap().allows(FeatureGate.SPAN_READS)) {
