@@ -73,6 +73,7 @@ public record KnobMark(Knob knob) implements Mark {
           MVCC_JOIN_LOOKUPS,
           SNAPSHOT_TRIM_BYTES,
           SCAN_RECORDING_MILLIS,
+          APPLY_AHEAD_KEYS,
           TXN_PREFETCH_WAIT_BYTES ->
           300;
       // Too rare to be required of a campaign.
@@ -109,7 +110,10 @@ public record KnobMark(Knob knob) implements Mark {
       case LEARNER_REPLAY_BYTES -> Needs.MOVES;
       case INFLIGHT_APPENDS, LOG_RETENTION_CHUNKS, SNAPSHOT_FETCH_QUEUE -> Needs.PEERS;
       case EXPIRY_BATCH_KEYS, WATCH_FLUSH_BYTES, WATCH_TURN_BYTES -> Needs.TRANSACTIONS;
-      case SCAN_RECORDING_MILLIS -> Needs.NOTHING;
+      // An atomic scan needs the changes since its first page.
+      case SCAN_RECORDING_MILLIS ->
+          Needs.clients(ExtraWorkload.SCANS)
+              .and(Needs.clients(ExtraWorkload.ATOMIC_SCANS).negate());
       case SCAN_PAGE_BYTES -> Needs.TRANSACTIONS.or(quorum);
       case DIGEST_PAGE_KEYS, DIGEST_PAGE_BYTES, SCRUB_READ_BLOCKS, REPAIR_ROUND_GROUPS ->
           Needs.any(FaultKind.DAMAGE, FaultKind.ALTER);
