@@ -151,8 +151,8 @@ class ChangedCommandTest {
   /** Its kernels never finish booting. */
   private record Stuck() implements SubjectFactory, Serializable {
     @Override
-    public byte[] format(Config config) {
-      return KernelSubject.FACTORY.format(config);
+    public byte[] format(Config config, int level) {
+      return KernelSubject.FACTORY.format(config, level);
     }
 
     @Override
