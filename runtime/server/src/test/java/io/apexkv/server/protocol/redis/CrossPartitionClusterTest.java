@@ -132,9 +132,9 @@ class CrossPartitionClusterTest {
       redis.assertPipeline(
           """
           SET b 2 => +OK
-          MSET a 0 b 0 => -CROSSSLOT
-          RENAME b a => -CROSSSLOT
           MGET a b => *["leased", "2"]
+          MSET a 0 b 1 => +OK
+          MGET a b => *["0", "1"]
           """);
     }
   }
