@@ -9,6 +9,8 @@ import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +78,26 @@ final class ReceiptsTest {
     cluster.electAnother(1, leader);
     cluster.healAll();
     assertBegins("NO_LEADER: ", reader.text());
+  }
+
+  @Test
+  void noLaterWritePassesDeferredReadsWithReceipts() {
+    String old = "o".repeat(8_000);
+    MiniClient writer = connect(true);
+    writer.write(key, old);
+    List<MiniClient> readers = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      readers.add(MiniClient.ordered(cluster, cluster.elect(1), ++connections));
+    }
+    for (int i = 0; i < 200; i++) {
+      readers.forEach(this::get);
+    }
+    writer.write(key, "new");
+    for (MiniClient reader : readers) {
+      for (int i = 0; i < 2 * 200; i++) {
+        assertTrue(List.of(RECEIPT, old).contains(reader.text()), "answer " + i);
+      }
+    }
   }
 
   @Test

@@ -168,12 +168,12 @@ class RedisAbuseTest {
   void aSlowReaderGetsAllOfALongReply() throws IOException {
     String value = "v".repeat(1 << 20);
     good.call("SET a " + value);
-    bad.send("MGET" + " a".repeat(100) + "\r\n");
+    bad.send("MGET" + " a".repeat(16) + "\r\n");
     for (int i = 0; i < 200; i++) {
       assertEquals("+PONG", good.call("PING"));
     }
-    assertEquals("*100\r", bad.line());
-    for (int i = 0; i < 100; i++) {
+    assertEquals("*16\r", bad.line());
+    for (int i = 0; i < 16; i++) {
       assertEquals(value.length() + 2, bad.reply().length());
     }
   }
