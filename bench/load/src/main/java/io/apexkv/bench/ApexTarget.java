@@ -117,7 +117,7 @@ public final class ApexTarget implements Target {
   void require(Load load) {
     if (protocol == LoadProtocol.TRANSACTIONS && spread) {
       throw new UserMistake(
-          "this cluster has several groups, but the keys of a transaction must be in one.",
+          "this cluster has several groups, but this load measures transactions within one.",
           "Leave out --transactions, or use a cluster with one group.");
     }
     if (load.sessions() && spread) {

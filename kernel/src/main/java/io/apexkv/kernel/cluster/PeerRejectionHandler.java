@@ -187,10 +187,14 @@ public final class PeerRejectionHandler implements PeerReceiver {
     }
   }
 
-  /**
-   * A peer says without proof that this node must halt. An accuser repeats itself for as long as it
-   * is there, so only those count that have spoken since this one last did.
-   */
+  /** An accuser stays connected after its REFUSED, or it repeats its failed handshake. */
+  private boolean isStillAccusing(HeardPeer peer, long since) {
+    return guard.ignoresConnection(peer)
+        ? peer.lastAccusation > 0
+        : since > 0 && peer.lastAccusation > since;
+  }
+
+  /** A peer says without proof that this node must halt. Accusers that have left do not count. */
   private void suspected(HeardPeer peer, boolean sharesIdentity, HaltReason kind, String sentence) {
     if (!sharesIdentity && wal.notes().identity().lineage() != 0) {
       return;
@@ -201,7 +205,7 @@ public final class PeerRejectionHandler implements PeerReceiver {
     int accusers = 0;
     for (Member server : servers) {
       HeardPeer known = guard.find(server.node());
-      accusers += known != null && since > 0 && known.lastAccusation > since ? 1 : 0;
+      accusers += known != null && isStillAccusing(known, since) ? 1 : 0;
     }
     if (accusers > 1 && 2 * accusers > servers.size()) {
       String doubt =

@@ -237,6 +237,11 @@ public final class RollbackGuard implements PeerGate {
     return known != null && known.strangerBootId != 0 && (known.isIgnored() || !outbox.isUp(peer));
   }
 
+  /** Whether a peer is connected, but not listened to. */
+  boolean ignoresConnection(HeardPeer peer) {
+    return peer.isIgnored() && outbox.isUp(peer.node());
+  }
+
   /** All servers that this node has known, itself too. */
   List<HeardPeer> peers() {
     return List.of(voters);

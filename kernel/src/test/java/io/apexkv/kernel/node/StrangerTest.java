@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.store.superblock.BootRecord;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.superblock.SuperblockFile;
@@ -190,6 +191,18 @@ class StrangerTest {
     node.kernel.greeted(cluster.now, foreign.server(1).kernel.claim());
     cluster.run(50);
     assertTrue(node.halted.contains("Most servers refuse this node"), node.halted);
+  }
+
+  @Test
+  void aFounderThatWasReplacedBeforeItsFirstStartHalts() {
+    MiniCluster cluster = founded(1, 2);
+    MiniOperator operator = new MiniOperator(cluster);
+    assertEquals("OK", operator.ask(1, new MapChange.Replace(3)));
+    join(cluster);
+    operator.settle(1);
+    cluster.restart(cluster.server(3));
+    cluster.run(2_000);
+    assertTrue(cluster.server(3).halted.startsWith("REMOVED"), cluster.server(3).halted);
   }
 
   @Test

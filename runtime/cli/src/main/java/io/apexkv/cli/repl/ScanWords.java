@@ -31,8 +31,8 @@ final class ScanWords {
   static byte[] prefix(Word word) throws BadLine {
     if (!word.quoted() && word.text().endsWith("*")) {
       throw new BadLine(
-          "a prefix is no pattern: leave out the * at its end. If keys do have it, use --from and"
-              + " --to, or quotes at the prompt.");
+          "a prefix is no pattern: leave out the * at its end. If keys do have it, use a range"
+              + " without it, or quotes at the prompt.");
     }
     return word.bytes();
   }
