@@ -102,6 +102,7 @@ public final class GroupHistory {
     floor = spans.isEmpty() ? floor : Math.max(floor, spans.last());
     spans.clear();
     lastLink = ChangeRing.NONE;
+    Check.that(accountsFor(lastVersion), "forgotten changes count as missing", lastVersion);
     visitedLink = ChangeRing.NONE;
   }
 
