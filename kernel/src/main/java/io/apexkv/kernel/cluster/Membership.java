@@ -113,10 +113,12 @@ public final class Membership {
     // before a later commit index is saved
     wal.notes().restrictsAccess(users.isAccessRestricted(), users.accessIndex());
     wal.notes().opensAccess(users.isAccessOpen());
-    int level = levels.due(maps.map());
+    // A restore may begin above a held level.
+    int level = Math.max(levels.due(maps.map()), wal.notes().level());
     if (level > maps.map().level() || maps.map().incarnation() == 0) {
       Check.that(
-          level <= Math.max(levels.offered(), Math.max(maps.map().level(), ClusterLevel.OLDEST)),
+          level <= Math.max(levels.offered(), Math.max(maps.map().level(), wal.notes().level()))
+              || level == ClusterLevel.OLDEST,
           "the level rises no higher than this node offers",
           level);
       keeper.raiseLevel(level);

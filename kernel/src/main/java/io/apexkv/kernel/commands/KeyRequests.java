@@ -263,13 +263,20 @@ public final class KeyRequests implements CommandHandler {
     }
     GroupService group = routes.get(placement.groupOf(request.keyHash));
     if (routes.dispatch(request, group, false, clauses.buffer(), offset, length) == Route.HERE) {
-      beginTwoPhase(request, group, TxnDecision.Command.SESSIONLESS, clauses);
+      beginTwoPhase(request, group, TxnDecision.Command.SESSIONLESS, clauses, offset);
     }
   }
 
   private void beginTwoPhase(
-      Request request, GroupService group, TxnDecision.Command command, Clauses clauses) {
-    coordinator.begin(request, group, command, clauses, maps.allows(FeatureGate.SLICES));
+      Request request,
+      GroupService group,
+      TxnDecision.Command command,
+      Clauses clauses,
+      int offset) {
+    boolean namesLeases =
+        (ClientFrame.flags(clauses.buffer(), offset) & ClientFrame.FLAG_NAMES_LEASES) != 0;
+    coordinator.begin(
+        request, group, command, clauses, maps.allows(FeatureGate.SLICES), namesLeases);
   }
 
   private void countKeys(Request request, ByteBuffer frame, int offset, int length) {
@@ -361,7 +368,11 @@ public final class KeyRequests implements CommandHandler {
       group.writes().add(request, proposal, growthOfOperation().andSession(sessionBytes));
     } else if (spansPartitions) {
       beginTwoPhase(
-          request, group, new TxnDecision.Command(session, number, lowest), transaction.clauses());
+          request,
+          group,
+          new TxnDecision.Command(session, number, lowest),
+          transaction.clauses(),
+          offset);
     } else if (!answers.refuses(request, transaction.bound(group.state().engine(), true))
         && !answers.refuses(
             request,

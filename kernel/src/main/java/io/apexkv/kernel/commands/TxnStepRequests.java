@@ -19,6 +19,7 @@ import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.txn.TxnCoordinator;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.HiddenKeys;
@@ -80,6 +81,7 @@ public final class TxnStepRequests implements CommandHandler {
     if (step == TxnStep.COMPLETE || step == TxnStep.RELEASE || step == TxnStep.RESOLVE) {
       proposal.markAsCleanup(); // a backup's cut need not wait for these
     }
+    proposal.flags(step == TxnStep.CONFIRM ? EntryCodec.LEASES_ACROSS : 0);
     if ((step == TxnStep.DECIDE || step == TxnStep.FUSED) && !isRunning) {
       answers.error(request, "NO_LEADER: the attempt has ended");
     } else if (TxnStep.hasClauses(frame, entry)) {
@@ -116,7 +118,7 @@ public final class TxnStepRequests implements CommandHandler {
       case TxnStep.FUSED -> request.origin == -node && parseClauses(frame, entry, bodyBytes);
       case TxnStep.DECIDE, TxnStep.COMPLETE -> request.origin == -node;
       case TxnStep.COMMIT -> bodyBytes == 1;
-      case TxnStep.RELEASE, TxnStep.RESOLVE -> bodyBytes == 0;
+      case TxnStep.RELEASE, TxnStep.RESOLVE, TxnStep.CONFIRM -> bodyBytes == 0;
       default -> false;
     };
   }
@@ -147,7 +149,9 @@ public final class TxnStepRequests implements CommandHandler {
     }
     part.propose(frame, entry, proposal);
     if (maps.allows(FeatureGate.LEASES_ACROSS) || part.clauses().usesLeaseOrLock()) {
-      proposal.flags(EntryCodec.LEASES_ACROSS);
+      int flags = ClientFrame.flags(frame, entry - TxnStep.ENTRY);
+      boolean namesLeases = (flags & ClientFrame.FLAG_NAMES_LEASES) != 0;
+      proposal.flags(EntryCodec.LEASES_ACROSS | (namesLeases ? EntryCodec.NAMES_LEASES : 0));
     }
     part.growth(growth);
     int intentBytes = Items.bytes(HiddenKeys.BYTES, part.intentBytes());

@@ -139,7 +139,7 @@ final class RequestSubsystem {
     clients.forwardAnswers.onLoopback(steps::answered);
     coordinator = new TxnCoordinator(config, node.seed(), clock, life, steps, admission, answers);
     txnRecovery = new TxnRecovery(config, clock, life, services, coordinator);
-    proxies = new ProxyPoller(config.placement(), clock, life, maps, services, steps);
+    proxies = new ProxyPoller(config.placement(), clock, life, services, steps);
     readSets = replicas.histories.readSets;
     readCoordinator =
         new ReadCoordinator(config, node.seed(), clock, life, steps, readSets, admission, answers);

@@ -272,7 +272,7 @@ final class Draft {
             : write(clause, isPresent, keptBytes, keptExpiry(isPresent), keptLease(isPresent));
       }
       case GRANT ->
-          (isPresent && current.lease() != current.changed())
+          (isPresent && !current.isLeaseName())
               ? abort(ResultCodes.NAME_TAKEN, clause)
               : write(clause, isPresent, 0, newLeaseEnd(clause), version);
       case PUT_LEASED -> putLeased(engine, clause, isPresent);
@@ -391,7 +391,9 @@ final class Draft {
       queue.remove(place);
       return writeQueue(clause, isPresent) && results.addFound(true);
     }
-    queue.renew(place);
+    if (!leases.isCommit() || !queue.outlastsRenewal(place)) {
+      queue.renew(place);
+    }
     return writeQueue(clause, isPresent) && results.addNumber(token, queue.waitMillis(place));
   }
 

@@ -21,6 +21,7 @@ final class DraftLeases {
   private final ValueRef link = new ValueRef();
   private boolean keepsTime;
   private boolean needsName;
+  private boolean isCommit;
   private long guarded;
   private long guardedEndMillis;
 
@@ -38,12 +39,19 @@ final class DraftLeases {
   void prepare(int flags, int keys) {
     knownKeys = keys;
     keepsTime = (flags & EntryCodec.KEEPS_LEASE_TIME) != 0;
-    needsName = (flags & (EntryCodec.NAMES_LEASES | EntryCodec.LEASES_ACROSS)) != 0;
+    needsName = (flags & EntryCodec.NAMES_LEASES) != 0;
+    isCommit = false;
   }
 
   /** Prepares a COMMIT. Its vote has promised that the lease has capacity. */
   void prepareCommit() {
     prepare(0, 1);
+    isCommit = true;
+  }
+
+  /** Whether the draft is at an earlier log time, after which an outage may have reset TTLs. */
+  boolean isCommit() {
+    return isCommit;
   }
 
   void begin() {
@@ -57,7 +65,7 @@ final class DraftLeases {
 
   /** The lease to which a key leads, if any. Only its home decides about a proxy. */
   long reachedBy(ValueRef item) {
-    return LeaseLink.isProxy(item.lease()) || (needsName && item.lease() != item.changed())
+    return LeaseLink.isProxy(item.lease()) || (needsName && !item.isLeaseName())
         ? Items.NO_LEASE
         : item.lease();
   }

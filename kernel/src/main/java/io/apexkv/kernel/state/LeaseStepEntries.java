@@ -47,7 +47,7 @@ record LeaseStepEntries(
     long nowMillis = entry.logTimeMillis();
     if (!engine.get(engine.hash(name, 0, name.capacity()), name, 0, name.capacity(), item)
         || item.expiresAtMillis() <= nowMillis
-        || item.lease() != item.changed()
+        || item.lease() <= Items.NO_LEASE
         || (named != 0 && named != item.lease())) {
       return Outcome.NOT_FOUND;
     }

@@ -152,9 +152,7 @@ final class StaleValuePurge {
     keyspaces.add(item);
     hasLockOrLease |= SnapshotRecovery.isLockOrLease(item);
     long lease = item.lease();
-    boolean isName =
-        lease != Items.NO_LEASE && (lease == item.changed() || lease == item.created());
-    if (isName && !mayBeOutdated(item)) {
+    if (item.wasLeaseName() && !mayBeOutdated(item)) {
       namedLeases.set((int) lease & LEASE_MASK);
     }
   }

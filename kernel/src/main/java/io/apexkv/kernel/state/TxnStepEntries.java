@@ -1,6 +1,7 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.Engine;
@@ -71,6 +72,12 @@ final class TxnStepEntries implements EntryHandler {
     if (commitsFused && !transactions.giveToSnapshot(snapshot)) {
       return false;
     }
+    ByteBuffer confirmed = step == TxnStep.CONFIRM ? records.intent(id) : null;
+    if (confirmed != null) {
+      int head = TxnRecords.INTENT_HEAD_BYTES;
+      entry.ticket =
+          transactions.prefetch(entry.index, confirmed, head, confirmed.capacity() - head);
+    }
     ByteBuffer intent = step == TxnStep.COMMIT ? records.intent(id) : null;
     hasIntent = intent != null;
     if (intent != null && !ResultCodes.isAbort(payload.get(TxnStep.BODY))) {
@@ -132,6 +139,7 @@ final class TxnStepEntries implements EntryHandler {
       case TxnStep.DECIDE -> decide(id, version, body);
       case TxnStep.COMMIT -> commit(id, version, payload);
       case TxnStep.COMPLETE -> complete(id, body);
+      case TxnStep.CONFIRM -> confirm(records.intent(id));
       case TxnStep.RELEASE -> {
         records.removePart(id);
         yield Outcome.OK;
@@ -144,7 +152,7 @@ final class TxnStepEntries implements EntryHandler {
   private Outcome vote(long id, long version, ByteBuffer payload) {
     long nowMillis = sessions.logTimeMillis();
     long expiryMillis = Items.NEVER;
-    ByteBuffer vote = ByteBuffer.allocate(3 * TxnStep.VOTE_ROW_BYTES);
+    ByteBuffer vote = ByteBuffer.allocate(3 * TxnStep.VOTE_ROW_BYTES + 1);
     long leases = 0;
     Clauses clauses = draft.clauses();
     ByteBuffer intent =
@@ -174,8 +182,26 @@ final class TxnStepEntries implements EntryHandler {
     }
     intent.putLong(nowMillis).putLong(leases == 0 ? expiryMillis : Long.MIN_VALUE | leases);
     records.put(TxnRecords.PART, id, intent, version);
-    workspace.results = vote;
+    workspace.results = firstLeaseEndMillis(nowMillis) == Items.NEVER ? vote : vote.put((byte) 1);
     return Outcome.RESULTS;
+  }
+
+  /** Other keys of a lease show that it has expired, so a transaction must not outlast it. */
+  private Outcome confirm(@Nullable ByteBuffer intent) {
+    return intent != null && firstLeaseEndMillis(intent.getLong(0)) > sessions.logTimeMillis()
+        ? Outcome.OK
+        : Outcome.NOT_FOUND;
+  }
+
+  /** The first expiry of the parsed clauses' keys that were live at a time, and in a lease. */
+  private long firstLeaseEndMillis(long liveMillis) {
+    long millis = Items.NEVER;
+    for (int i = 0; i < draft.clauses().count(); i++) {
+      if (findLive(i, liveMillis) && item.lease() > Items.NO_LEASE) { // a proxy waits for intents
+        millis = Math.min(millis, item.expiresAtMillis());
+      }
+    }
+    return millis;
   }
 
   /** The bits of the leases that the drafted clauses' keys belong to or join. */
@@ -204,11 +230,12 @@ final class TxnStepEntries implements EntryHandler {
     }
   }
 
-  /** Points {@link #item} at the stored item of a drafted clause; false if it has none. */
+  /** Points {@link #item} at the stored item of a parsed clause; false if it has none. */
   private boolean findLive(int clause, long nowMillis) {
     Clauses clauses = draft.clauses();
     int key = clauses.keyOffset(clause);
-    return engine.get(draft.hash(clause), clauses.buffer(), key, clauses.keyLength(clause), item)
+    long hash = engine.hash(clauses.buffer(), key, clauses.keyLength(clause));
+    return engine.get(hash, clauses.buffer(), key, clauses.keyLength(clause), item)
         && item.expiresAtMillis() > nowMillis;
   }
 

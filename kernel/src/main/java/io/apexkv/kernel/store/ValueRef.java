@@ -53,6 +53,16 @@ public final class ValueRef {
     return Items.expiryField(buffer, item);
   }
 
+  /** Whether the key is the name of its lease, as GRANT has written it. */
+  public boolean isLeaseName() {
+    return lease() == changed();
+  }
+
+  /** Whether it is that, or was made by the GRANT of its lease and rewritten since. */
+  public boolean wasLeaseName() {
+    return lease() != Items.NO_LEASE && (isLeaseName() || lease() == created());
+  }
+
   /** The lease that the key belongs to, or {@link Items#NO_LEASE}. */
   public long lease() {
     return Items.lease(buffer, item);

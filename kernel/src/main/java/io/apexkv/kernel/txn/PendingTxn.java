@@ -48,6 +48,9 @@ final class PendingTxn {
   /** Whether the next attempt may use FUSED. Only the first one does. */
   boolean mayFuse = true;
 
+  /** Whether its user reaches a lease only through the lease's name. */
+  boolean namesLeases;
+
   long reservedBytes;
 
   /** The participants at which PREPARE queues for locked keys: all or none of a partition. */

@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.txn.StepCalls.Reply;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -115,9 +116,10 @@ final class PreparePhase implements PendingTxn.Phase {
         voteCount == votes.length - 1 && votes[plan.coordinator] == null,
         "FUSED follows the votes of all other participants");
     TxnDecision decision = plan.propose(txn.command, votes);
-    if (ResultCodes.isAbort(decision.status())
+    if (dependsOnLease()
+        || ResultCodes.isAbort(decision.status())
         || coordinator.reserveResults(txn, decision) != null) {
-      prepare(plan.coordinator); // the error depends on its vote
+      prepare(plan.coordinator); // a CONFIRM must follow its vote, or the error depends on it
       return;
     }
     ByteBuffer frame =
@@ -160,6 +162,9 @@ final class PreparePhase implements PendingTxn.Phase {
 
   private void send(ByteBuffer frame, Consumer<Reply> callback) {
     txn.openSteps++;
+    if (txn.namesLeases && TxnStep.hasClauses(frame, TxnStep.ENTRY)) {
+      ClientFrame.addFlag(frame, 0, ClientFrame.FLAG_NAMES_LEASES);
+    }
     calls.send(
         frame,
         reply -> {
@@ -190,10 +195,45 @@ final class PreparePhase implements PendingTxn.Phase {
     Check.that(votes[participant] == null, "a participant votes once", participant);
     votes[participant] = reply.payload();
     if (++voteCount == votes.length) {
-      decide();
+      confirmFrom(0);
     } else if (voteCount == sentCount) {
       prepareNextBatch();
     }
+  }
+
+  /** All keys are locked now. If the leases of the votes still live, this is one moment. */
+  private void confirmFrom(int first) {
+    for (int i = first; i < votes.length; i++) {
+      if (TxnStep.dependsOnLease(votes[i])) {
+        int next = i + 1;
+        send(
+            TxnStep.frame(
+                TxnStep.CONFIRM, plan.groups[i], txn.group, id + plan.slice(i), KeySpan.OPEN),
+            reply -> confirmed(next, reply));
+        return;
+      }
+    }
+    decide();
+  }
+
+  private void confirmed(int next, Reply reply) {
+    if (isAborted) {
+      return;
+    }
+    switch (reply.code()) {
+      case ClientAnswer.OK -> confirmFrom(next);
+      case ClientAnswer.NOT_FOUND -> retry(); // the next attempt sees that the lease has ended
+      default -> retryOrFail(reply.error());
+    }
+  }
+
+  private boolean dependsOnLease() {
+    for (ByteBuffer vote : votes) {
+      if (vote != null && TxnStep.dependsOnLease(vote)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void decide() {

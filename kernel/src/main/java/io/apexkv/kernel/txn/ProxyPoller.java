@@ -4,12 +4,10 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
-import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.LeaseLink;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
-import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.LeaseStep;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
@@ -34,7 +32,6 @@ public final class ProxyPoller {
 
   private final KernelClock clock;
   private final Lifecycle life;
-  private final MapService maps;
   private final GroupServices groups;
   private final StepCalls calls;
   private final Placement placement;
@@ -51,13 +48,11 @@ public final class ProxyPoller {
       Placement placement,
       KernelClock clock,
       Lifecycle life,
-      MapService maps,
       GroupServices groups,
       StepCalls calls) {
     this.placement = placement;
     this.clock = clock;
     this.life = life;
-    this.maps = maps;
     this.groups = groups;
     this.calls = calls;
   }
@@ -113,9 +108,7 @@ public final class ProxyPoller {
   }
 
   public long nextDeadlineNanos() {
-    return (group > 0 || groups.workspace().mayHaveProxies)
-            && life.isServing()
-            && maps.allows(FeatureGate.LEASES_ACROSS)
+    return (group > 0 || groups.workspace().mayHaveProxies) && life.isServing()
         ? Math.max(nextPageNanos, clock.nowNanos())
         : Long.MAX_VALUE;
   }

@@ -97,7 +97,8 @@ public final class TxnCoordinator {
       GroupService group,
       TxnDecision.Command command,
       Clauses clauses,
-      boolean maySlice) {
+      boolean maySlice,
+      boolean namesLeases) {
     PendingTxn earlier = byCommand.get(command.hash());
     if (earlier != null
         && earlier.command.session() == command.session()
@@ -106,6 +107,7 @@ public final class TxnCoordinator {
       return;
     }
     PendingTxn txn = new PendingTxn(group, command);
+    txn.namesLeases = namesLeases;
     TxnPlan plan = new TxnPlan(clauses, placement, maySlice ? new Slicer(config) : null);
     int bytes = request.bytes + PARTICIPANT_BYTES * plan.groups.length;
     bytes += CLAUSE_BYTES * Math.max(0, clauses.count() - Clauses.MOST);

@@ -9,8 +9,9 @@ import java.nio.ByteBuffer;
 public final class LeaseStep {
 
   /**
-   * To the home: give the lease its link. The body is its name, and lease 0 means any lease of that
-   * name. RESULTS has the link's value; NOT_FOUND means that no such lease has the name.
+   * To the home: give the lease its link. The body is its guard's key, usually its name, and lease
+   * 0 means any lease of that name. RESULTS has the link's value; NOT_FOUND means that no such
+   * lease has the name.
    */
   public static final int LINK = 12;
 

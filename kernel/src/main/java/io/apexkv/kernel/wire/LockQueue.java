@@ -160,6 +160,11 @@ public final class LockQueue {
     expiries[place] = nowMillis + timesToLive[place];
   }
 
+  /** Whether a renewal at the queue's log time would shorten a ticket. */
+  public boolean outlastsRenewal(int place) {
+    return expiries[place] > nowMillis + timesToLive[place];
+  }
+
   /** Removes a ticket. */
   public void remove(int place) {
     count--;

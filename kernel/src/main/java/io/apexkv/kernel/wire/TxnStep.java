@@ -41,6 +41,12 @@ public final class TxnStep {
    */
   public static final int FUSED = 7;
 
+  /**
+   * To a participant whose vote {@link #dependsOnLease}, once all keys are locked: OK if the leases
+   * of its keys still live, else NOT_FOUND.
+   */
+  public static final int CONFIRM = 11;
+
   /** Where the entry's payload begins in a frame. */
   public static final int ENTRY = ClientFrame.HEADER_BYTES + Long.BYTES;
 
@@ -123,6 +129,11 @@ public final class TxnStep {
   public static boolean hasLocks(ByteBuffer frame, int offset) {
     return ClientFrame.command(frame, offset) == ClientCommand.TXN_STEP
         && (ClientFrame.flags(frame, offset) & FLAG_HAS_LOCKS) != 0;
+  }
+
+  /** Whether a vote has seen a key whose lease may expire, which one more byte says. */
+  public static boolean dependsOnLease(ByteBuffer vote) {
+    return vote.capacity() > 3 * VOTE_ROW_BYTES;
   }
 
   public static boolean waits(ByteBuffer buffer, int entry) {

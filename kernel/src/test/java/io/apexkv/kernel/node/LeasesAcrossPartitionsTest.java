@@ -119,11 +119,47 @@ final class LeasesAcrossPartitionsTest {
     run("LEASE $2l; PUT_LEASED $2a 1");
     long ifSooner = ExpiryCondition.of(ExpiryCondition.SOONER, 5000);
     MiniClient txn = stall("PUT $1x 1; GET $2l; EXPIRE_IF $2a #" + ifSooner + "; GET $2a");
-    assertEquals("THEN done", MiniTransaction.answer(send(2, "RENEW $2l #1")));
+    assertEquals("THEN done", MiniTransaction.answer(send(2, "RENEW $2l #2000")));
     cluster.run(60);
     cluster.healAll();
     assertEquals("THEN #1 x absent 1", MiniTransaction.answer(txn));
     assertOnlyKeysAreLeft(1);
+  }
+
+  @Test
+  void aTransactionDoesNotOutlastTheLeaseThatItHasSeen() {
+    run("GRANT $2l x #150");
+    run("LEASE $2l; PUT_LEASED $2a 1");
+    MiniClient txn = stall("ABSENT $1y; LEASE $2l; PUT $1x 1");
+    cluster.run(200);
+    assertEquals("THEN absent", MiniTransaction.answer(send(2, "GET $2a")));
+    cluster.healAll();
+    assertEquals("LEASE_ENDED 1", MiniTransaction.answer(txn));
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void aRewrittenNameStillLeadsToItsLease() {
+    run("GRANT $1l x #9000");
+    run("APPEND $1l y");
+    assertEquals("THEN #1", run("LEASE $1l; PUT_LEASED $2a 1"));
+    run("REVOKE $1l");
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void aLateCommitOfARenewalKeepsTheTimeThatAnOutageGave() {
+    long token = version("LOCK $2lock #1500; PUT $1x 1");
+    MiniClient txn = send(1, "PUT $1x 2; RENEW_LOCK $2lock #" + token);
+    cutOff(1);
+    cluster.run(20);
+    cluster.fate =
+        (_, _, frame) -> PeerFrame.group(frame, 0) <= 2 && PeerFrame.group(frame, 0) > 0 ? 0 : 1;
+    cluster.run(3_000);
+    cluster.healAll();
+    cluster.electAll();
+    MiniTransaction.answer(txn);
+    assertEquals("THEN #1", run("FENCE $2lock #" + token + "; PUT $2y 1"));
   }
 
   @Test

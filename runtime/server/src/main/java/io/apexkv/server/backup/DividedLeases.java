@@ -75,7 +75,7 @@ final class DividedLeases implements AutoCloseable {
     if (LeaseLink.isLink(item)) {
       LeaseLink link = LeaseLink.of(item);
       put(slot, lease, HOME, link.nameHash(), link.proxy());
-    } else if (isFree(slot) && (lease == item.changed() || lease == item.created())) {
+    } else if (isFree(slot) && item.wasLeaseName()) {
       long hash = Placement.hash(leased, item.keyOffset(), item.keyLength());
       put(slot, lease, HOME, hash, LeaseLink.proxyOf(parent.group(), lease));
     }

@@ -118,6 +118,11 @@ public final class PartitionSplit {
     children.add(List.copyOf(headers));
   }
 
+  /** Whether a lease has keys in several of the new groups. */
+  boolean hasLinks() {
+    return links > 0;
+  }
+
   /** The number of groups of the new cluster. */
   public int groups() {
     return placement.partitions();

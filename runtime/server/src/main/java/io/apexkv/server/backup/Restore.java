@@ -12,6 +12,7 @@ import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.superblock.Superblock;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
@@ -118,10 +119,18 @@ public final class Restore {
     int groups = split == null ? backup.header().groups() : split.groups();
     Superblock first = Superblock.restored(cluster, node, groups, terms);
     first = backup.header().policy() == null ? first.with(Superblock.NEW_CLUSTER) : first;
+    first = mayHaveLinks() ? first.raisedTo(ClusterLevel.FIVE) : first;
     DataDirectory.format(
         directory,
         backup.users().isPresent() ? first.withRestoredUsers() : first,
         () -> writeAll(directory, Sectors.ofLog(cluster, node)));
+  }
+
+  /** Whether a lease may have keys in several groups, which no program below level 5 would end. */
+  private boolean mayHaveLinks() {
+    return split != null
+        ? split.hasLinks()
+        : backup.header().policy() != null && backup.header().groups() > 1;
   }
 
   /** A partition's clock makes the time since the backup its downtime. */

@@ -131,6 +131,12 @@ class PartitionSplitTest {
             "6 c, lease",
             "6 n, lease"),
         routeSecond(lease, maxKeysInMemory));
+    try (BackupFile backup = save()) {
+      new Restore(backup, List.of(), plan(backup, GROUPS), _ -> {}).into(data(), NEW, 1);
+    }
+    try (DataDirectory restored = DataDirectory.open(data(), 1, NEW)) {
+      assertEquals(5, restored.superblock().level());
+    }
   }
 
   @Test

@@ -163,17 +163,14 @@ final class CrossPartitionClient extends JournalingClient {
     invoke(Drawn.of(next), _ -> think());
   }
 
-  /**
-   * Revokes a lease while a transaction uses one of its keys. The lease is long, because a
-   * transaction sees it as of its PREPARE, and its other keys would expire earlier.
-   */
+  /** Revokes a lease, or lets it expire, while a transaction uses one of its keys. */
   private void raceRevocation() {
     List<String> keys =
         SpreadKeys.of(context.plan().cluster(), number, List.of(number + "owner", number + "next"));
     String name = keys.getFirst();
     String member = "{" + name + "}member";
     invoke(
-        Drawn.of(new Transaction().grant(name, Duration.ofMinutes(10))),
+        Drawn.of(new Transaction().grant(name, millisBelow(prng.chance(1, 2) ? 100 : 60_000))),
         outcome -> {
           if (!(outcome instanceof TransactionResult granted)) {
             think();
