@@ -114,11 +114,11 @@ public final class Membership {
     wal.notes().restrictsAccess(users.isAccessRestricted(), users.accessIndex());
     wal.notes().opensAccess(users.isAccessOpen());
     // A restore may begin above a held level.
-    int level = Math.max(levels.due(maps.map()), wal.notes().level());
+    int floor = Math.max(ClusterLevel.OLDEST, wal.notes().level());
+    int level = Math.max(levels.due(maps.map()), floor);
     if (level > maps.map().level() || maps.map().incarnation() == 0) {
       Check.that(
-          level <= Math.max(levels.offered(), Math.max(maps.map().level(), wal.notes().level()))
-              || level == ClusterLevel.OLDEST,
+          level <= Math.max(levels.offered(), Math.max(maps.map().level(), floor)),
           "the level rises no higher than this node offers",
           level);
       keeper.raiseLevel(level);

@@ -150,15 +150,13 @@ final class LeasesAcrossPartitionsTest {
   @Test
   void aLateCommitOfARenewalKeepsTheTimeThatAnOutageGave() {
     long token = version("LOCK $2lock #1500; PUT $1x 1");
-    MiniClient txn = send(1, "PUT $1x 2; RENEW_LOCK $2lock #" + token);
-    cutOff(1);
-    cluster.run(20);
-    cluster.fate =
-        (_, _, frame) -> PeerFrame.group(frame, 0) <= 2 && PeerFrame.group(frame, 0) > 0 ? 0 : 1;
+    stall("PUT $1x 2; RENEW_LOCK $2lock #" + token);
+    cutOff(2);
     cluster.run(3_000);
+    assertEquals("THEN 2", run("GET $1x"));
     cluster.healAll();
     cluster.electAll();
-    MiniTransaction.answer(txn);
+    cluster.await(() -> !run("TTL $2lock").startsWith("BUSY"), "the intent is committed");
     assertEquals("THEN #1", run("FENCE $2lock #" + token + "; PUT $2y 1"));
   }
 
