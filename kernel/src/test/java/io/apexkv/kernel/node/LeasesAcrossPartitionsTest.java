@@ -149,13 +149,19 @@ final class LeasesAcrossPartitionsTest {
 
   @Test
   void aLateCommitOfARenewalKeepsTheTimeThatAnOutageGave() {
-    long token = version("LOCK $2lock #1500; PUT $1x 1");
-    stall("PUT $1x 2; RENEW_LOCK $2lock #" + token);
-    cutOff(2);
-    cluster.run(3_000);
-    assertEquals("THEN 2", run("GET $1x"));
+    long token = version("LOCK $2lock #5000; PUT $1x 1");
+    int leader = cluster.elect(1).node;
+    send(1, "PUT $1x 2; RENEW_LOCK $2lock #" + token);
+    cluster.fate = (_, to, frame) -> PeerFrame.group(frame, 0) == 1 && to == leader ? 0 : 1;
+    cluster.run(20); // the followers store the decision, but the leader does not learn that
+    cluster.fate = (_, _, frame) -> PeerFrame.group(frame, 0) % 3 == 0 ? 1 : 0;
+    cluster.run(6_000);
+    cutOff(1);
+    cluster.elect(2);
+    cluster.run(100);
     cluster.healAll();
     cluster.electAll();
+    assertEquals("THEN 2", run("GET $1x"));
     cluster.await(() -> !run("TTL $2lock").startsWith("BUSY"), "the intent is committed");
     assertEquals("THEN #1", run("FENCE $2lock #" + token + "; PUT $2y 1"));
   }
