@@ -53,6 +53,11 @@ public final class Answers {
     }
   }
 
+  /** Whether there is room for so many bytes of promised answers, to this request's peer. */
+  public boolean mayPromise(Request to, int bytes) {
+    return forwarded.mayPromise(to.peer(), bytes);
+  }
+
   /** An answer that is one string of ASCII characters: ERROR, REDIRECT. */
   public void text(Request to, int answer, String text) {
     if (begin(to, PAYLOAD + 4 + text.length())) {
@@ -84,7 +89,7 @@ public final class Answers {
     int length = value.length();
     int payload = history + 4 + length;
     int bytes = PAYLOAD + payload;
-    if (to.forwarded() && !forwarded.hasRoom(to.peer(), bytes)) {
+    if (to.forwarded() && bytes > to.promisedBytes && !forwarded.hasRoom(to.peer(), bytes)) {
       refuseRead(to);
     } else if (begin(to, bytes)) {
       int answer = wantsHistory ? ClientAnswer.ITEM : ClientAnswer.VALUE;

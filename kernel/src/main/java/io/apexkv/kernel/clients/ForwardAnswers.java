@@ -67,6 +67,11 @@ public final class ForwardAnswers {
     return backlog.usedBytes() + bytes <= memory.chunkBytes() / 4 * 3;
   }
 
+  /** Whether answers of so many bytes will surely be kept: in half of that last quarter. */
+  boolean mayPromise(int peer, int bytes) {
+    return bytes <= memory.chunkBytes() / 8 && hasRoom(peer, bytes);
+  }
+
   /** Sends what was kept, as far as there is room. */
   public void flush() {
     for (int i = backlogs.first(); i >= 0; i = backlogs.next(i)) {

@@ -24,6 +24,7 @@ public final class PendingReads {
 
   private final ArrayList<Slot> slots = new ArrayList<>();
   private final LongQueue free = new LongQueue();
+  private int promisedBytes;
 
   /**
    * Keeps a read; returns its slot.
@@ -48,6 +49,16 @@ public final class PendingReads {
     slot.hash = hash;
     slot.isUsed = true;
     return number;
+  }
+
+  /** The sum of {@link Request#promisedBytes}. */
+  public int promisedBytes() {
+    return promisedBytes;
+  }
+
+  public void promise(int slot, int bytes) {
+    request(slot).promisedBytes = bytes;
+    promisedBytes += bytes;
   }
 
   public Request request(int slot) {
@@ -88,6 +99,8 @@ public final class PendingReads {
     Slot slot = slots.get(number);
     Check.that(slot.isUsed, "a slot is freed once, so that no two reads share it", number);
     slot.isUsed = false;
+    promisedBytes -= slot.request.promisedBytes;
+    Check.that(promisedBytes >= 0, "only promised room is given back", promisedBytes);
     if (slot.key.capacity() > USUAL_KEY_BYTES) {
       slot.key = ByteBuffer.allocate(USUAL_KEY_BYTES);
     }

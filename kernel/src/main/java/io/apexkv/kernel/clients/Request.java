@@ -46,6 +46,12 @@ public final class Request {
   /** Whether it gets a {@link Answers#receipt} when it has its place in the leader's log. */
   public boolean getsReceipt;
 
+  /** Of a forwarded GET with a receipt: an answer of this size has room on its way back. */
+  public int promisedBytes;
+
+  /** Whether it has {@link ClientFrame#FLAG_PIPELINED}. */
+  public boolean isPipelined;
+
   /** Whether it is a cross-partition transaction. Only its steps wait for locked keys. */
   public boolean isCoordinated;
 
@@ -73,6 +79,7 @@ public final class Request {
     answerNumber = number;
     sequence = ClientFrame.sequence(frame, offset);
     command = ClientFrame.command(frame, offset);
+    isPipelined = ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_PIPELINED);
     bytes = length;
     startedNanos = nowNanos;
   }
@@ -128,6 +135,8 @@ public final class Request {
     target.wantsLength = wantsLength;
     target.allowsStale = allowsStale;
     target.getsReceipt = getsReceipt;
+    target.promisedBytes = promisedBytes;
+    target.isPipelined = isPipelined;
     target.isCoordinated = isCoordinated;
     target.bytes = bytes;
     target.startedNanos = startedNanos;

@@ -111,7 +111,7 @@ public final class KeyRequests implements CommandHandler {
   @Override
   public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
     request.getsReceipt =
-        isPipelined(frame, offset)
+        request.isPipelined
             && placement.partitions() > 1
             && (!request.forwarded() || maps.allows(FeatureGate.PIPELINES));
     switch (request.command) {
@@ -139,10 +139,6 @@ public final class KeyRequests implements CommandHandler {
     return true;
   }
 
-  private static boolean isPipelined(ByteBuffer frame, int offset) {
-    return ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_PIPELINED);
-  }
-
   private void read(Request request, ByteBuffer frame, int offset, int length) {
     request.allowsStale = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_STALE) != 0;
     request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
@@ -151,9 +147,7 @@ public final class KeyRequests implements CommandHandler {
       return;
     }
     long number = groupOf(request, request.command, frame);
-    if (isPipelined(frame, offset)) {
-      request.keyHash = Request.ALL_KEYS; // a retry must follow no later write of its connection
-    }
+
     if (!replicaReads.take(request, ClientFrame.flags(frame, offset), number, frame, operation)) {
       GroupService group = routes.get(number);
       if (routes.dispatch(request, group, true, frame, offset, length) == Route.HERE) {
@@ -189,7 +183,7 @@ public final class KeyRequests implements CommandHandler {
       group.writes().add(request, proposal, growthOfOperation());
       return;
     }
-    if (isPipelined(frame, offset)) {
+    if (request.isPipelined) {
       transaction.forbidOutgrowing();
     }
     if (!answers.refuses(request, transaction.bound(group.state().engine(), false))) {

@@ -80,7 +80,8 @@ public final class GroupReads implements Applier.Reads {
     }
     int slot = keep(request, buffer, keyOffset, keyLength);
     Request read = reads.request(slot);
-    read.getsReceipt = read.getsReceipt && readAnswers.isShort(slot, engine);
+    read.getsReceipt =
+        read.getsReceipt && readAnswers.tryPromise(slot, engine, writes.largestBytes());
     if (read.getsReceipt) {
       writes.promise();
       answers.receipt(read);

@@ -44,6 +44,14 @@ final class PendingWrites {
     return promisedIndex;
   }
 
+  private int largestBytes;
+  private long largestIndex;
+
+  /** About the largest growth of a write that waits. */
+  int largestBytes() {
+    return isEmpty() ? 0 : largestBytes;
+  }
+
   int size() {
     return queue.size() / FIELDS;
   }
@@ -57,6 +65,10 @@ final class PendingWrites {
    */
   void add(long index, Request request, int growthBytes) {
     Check.that(isEmpty() || index > lastIndex(), "writes wait in log order", index);
+    if (growthBytes >= largestBytes || largestIndex < firstIndex()) {
+      largestBytes = growthBytes;
+      largestIndex = index;
+    }
     queue.addLast(index);
     queue.addLast(request.origin);
     queue.addLast(request.answerNumber);

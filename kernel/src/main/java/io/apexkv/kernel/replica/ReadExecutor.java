@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 final class ReadExecutor {
 
   private static final int SHORT_VALUE_BYTES = 64 << 10;
+  private static final int ANSWER_HEAD_BYTES = 64;
 
   private final Limits limits;
   private final KernelClock clock;
@@ -76,16 +77,32 @@ final class ReadExecutor {
     return engine.mayWait(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
   }
 
-  /** False for a GET of a long value, which may have to wait for its turn or be sent again. */
-  boolean isShort(int slot, Engine engine) {
+  /**
+   * Whether a read can keep its place. A GET cannot if its value is long, or if its answer may find
+   * no room on the way to a peer.
+   *
+   * @param writtenBytes the size of the largest pending write, which may replace the value
+   */
+  boolean tryPromise(int slot, Engine engine, int writtenBytes) {
+    Request read = reads.request(slot);
+    if (!read.isGet()) {
+      return true;
+    }
     ByteBuffer key = reads.key(slot);
     int length = reads.keyLength(slot);
-    return !reads.request(slot).isGet()
-        || switch (engine.peek(reads.hash(slot), key, 0, length, value)) {
-          case ABSENT -> true;
-          case PRESENT -> value.fullLength() <= SHORT_VALUE_BYTES;
-          case UNKNOWN -> engine.maxValueBytes(key, 0, length) <= SHORT_VALUE_BYTES;
+    int valueBytes =
+        switch (engine.peek(reads.hash(slot), key, 0, length, value)) {
+          case ABSENT -> 0;
+          case PRESENT -> value.fullLength();
+          case UNKNOWN -> engine.maxValueBytes(key, 0, length);
         };
+    if (valueBytes > SHORT_VALUE_BYTES || !read.forwarded()) {
+      return valueBytes <= SHORT_VALUE_BYTES;
+    }
+    int bytes = Math.max(valueBytes, writtenBytes) + ANSWER_HEAD_BYTES;
+    boolean hasRoom = answers.mayPromise(read, reads.promisedBytes() + bytes);
+    reads.promise(slot, hasRoom ? bytes : 0);
+    return hasRoom;
   }
 
   /** About how long the answer would be. A page or a transaction counts as the longest value. */

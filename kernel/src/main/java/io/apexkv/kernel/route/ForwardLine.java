@@ -136,7 +136,9 @@ final class ForwardLine {
     LongLongMap multiKeyWriters = new LongLongMap(0);
     for (int left = sent.size(); left > 0; left--) {
       ForwardedRequest last = sent.removeLast();
-      long place = place(last.request.origin, last.request.keyHash);
+      boolean precedesAll = all && last.read && last.request.isPipelined;
+      long place =
+          place(last.request.origin, precedesAll ? Request.ALL_KEYS : last.request.keyHash);
       if (last.mayBeApplied()) {
         written.put(place, 1);
         written.put(place(last.request.origin, Request.ALL_KEYS), 1);

@@ -101,6 +101,21 @@ final class ReceiptsTest {
   }
 
   @Test
+  void forwardedReadsThatFillTheWayBackAllGetTheirValue() {
+    String large = "v".repeat(4_000);
+    MiniClient reader = connect(false);
+    put(reader, large);
+    for (int i = 0; i < 40; i++) {
+      get(reader);
+    }
+    for (int values = 0; values < 40; ) {
+      String answer = reader.text();
+      assertTrue(List.of(RECEIPT, "OK", large).contains(answer), answer);
+      values += answer.equals(large) ? 1 : 0;
+    }
+  }
+
+  @Test
   void aGroupWithoutALeaderDelaysOnlyTheFirstPipelinedRequest() {
     MiniClient client = connect(false);
     cluster.isolate(cluster.follower(1));

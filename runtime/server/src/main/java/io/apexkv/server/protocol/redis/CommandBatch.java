@@ -1,6 +1,8 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.protocol.redis.MultiQueue.Queued;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,13 +23,14 @@ final class CommandBatch implements Errand {
   /** The size limit of each command after the first. */
   static final int MAX_BYTES = 4 << 10;
 
-  /** So many commands mostly fit into a short transaction. */
-  private static final int MAX_COMMANDS = 16;
+  /** A key takes up to four clauses, so these fit into a short transaction. */
+  private static final int MAX_KEYS = Clauses.MOST / 4;
 
   private final Conversation talk;
   private final long group;
   private final List<Queued> commands = new ArrayList<>();
   private final Set<ByteBuffer> written = new HashSet<>();
+  private int keys;
   private boolean hasFallenBack;
   private @Nullable Errand running;
   private @Nullable RedisError failure;
@@ -62,7 +65,7 @@ final class CommandBatch implements Errand {
    */
   boolean add(RedisWords words) {
     Queued next = new Queued(RedisCommands.allowed(words, talk), words.copy());
-    if (commands.size() == MAX_COMMANDS
+    if (keys + keysOf(next) > MAX_KEYS
         || !mayHave(next, talk)
         || talk.port.plan.groupOf(words, 1) != group
         || writtenKeys(next).stream().anyMatch(written::contains)) {
@@ -75,8 +78,13 @@ final class CommandBatch implements Errand {
 
   private void keep(Queued queued) {
     commands.add(queued);
+    keys += keysOf(queued);
     written.addAll(writtenKeys(queued));
     heldBytes = talk.errandBytes();
+  }
+
+  private static int keysOf(Queued queued) {
+    return queued.command().lastKey(queued.words()) / Math.max(1, queued.command().keyStep);
   }
 
   private static List<ByteBuffer> writtenKeys(Queued queued) {
@@ -109,7 +117,8 @@ final class CommandBatch implements Errand {
   }
 
   private void end(List<Queued> current) {
-    if (failure != null && !failure.isUnknown() && current.size() > 1) {
+    boolean hitsAll = failure != null && (failure.isUnknown() || failure.is(ErrorWord.NO_LEADER));
+    if (failure != null && !hitsAll && current.size() > 1) {
       hasFallenBack = true;
     } else {
       for (int i = 0; failure != null && i < current.size(); i++) {

@@ -84,7 +84,7 @@ final class Conversation {
    * @param copiesValue whether it stores a value that depends on the old one's length
    */
   boolean tryRequest(long group, ReplyForm form, boolean copiesValue) {
-    boolean isOrdered = keyspace == null && port.atomicity == RedisAtomicity.WHOLE;
+    boolean isOrdered = keyspace == null && port.keepsOrder();
     if (isOrdered && unplaced > 0 && group != lastGroup) {
       return false;
     }

@@ -42,6 +42,8 @@ public final class RedisPort {
   private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
   private long lastId;
   private int level;
+  private boolean isHeld;
+  private long checkedMillis = Long.MIN_VALUE;
 
   public RedisPort(
       Placement placement,
@@ -80,6 +82,22 @@ public final class RedisPort {
   boolean maySplit() {
     return atomicity == RedisAtomicity.PARTITION
         || (!has(FeatureGate.SLICES) && !facts().awaitsPolicy());
+  }
+
+  /** Whether cross-partition transactions are known to be off. */
+  boolean lacksTransactions() {
+    RedisNodeInfo now = facts();
+    return !now.crossPartitionTransactions() && !now.awaitsPolicy();
+  }
+
+  /** Whether pipelines keep their order across partitions. Level 4 has no cheap way to do that. */
+  boolean keepsOrder() {
+    boolean hasReceipts = FeatureGate.PIPELINES.isOpenAt(level);
+    if (!hasReceipts && checkedMillis != wallMillis.getAsLong()) {
+      checkedMillis = wallMillis.getAsLong();
+      isHeld = !has(FeatureGate.PIPELINES) && !facts().awaitsPolicy();
+    }
+    return atomicity == RedisAtomicity.WHOLE && (hasReceipts || !isHeld);
   }
 
   /** The names of a group's hidden keys. */

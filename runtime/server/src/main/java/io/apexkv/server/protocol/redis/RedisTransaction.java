@@ -256,7 +256,11 @@ final class RedisTransaction implements Errand {
 
   private void addRequest(long group, List<Clause> clauses) {
     clauses.sort(Comparator.comparingInt(clause -> clause.section));
-    requests.add(new GroupRequest(conversation, group, clauses, maySplit()));
+    boolean isBatch = !isExec && !isAlone();
+    requests.add(new GroupRequest(conversation, group, clauses, isBatch || maySplit()));
+    if (isBatch && requests.getLast().isLong()) {
+      throw RedisError.failed("TOO_LARGE: a batch must not block its partition");
+    }
   }
 
   private boolean mayDivide() {
@@ -271,7 +275,12 @@ final class RedisTransaction implements Errand {
   }
 
   private boolean maySplit() {
-    return isAlone() && commands.getFirst().command().maySplit() && conversation.port.maySplit();
+    if (!isAlone()) {
+      return false;
+    }
+    RedisCommand command = commands.getFirst().command();
+    return (command.maySplit() && conversation.port.maySplit())
+        || (command.isDeletion() && conversation.port.lacksTransactions());
   }
 
   @Override
@@ -358,7 +367,8 @@ final class RedisTransaction implements Errand {
     if (keyByKey != null || !maySplit() || !doesNotFit) {
       boolean deletes = isAlone() && commands.getFirst().command().isDeletion();
       throw deletes && failure.isOutOfSpace() && plan.count() > 1
-          ? RedisError.failed(failure.sentence() + "; delete one key per command")
+          ? RedisError.failed(
+              failure.sentence() + "; delete at most 64 keys of one partition, or use FLUSHDB")
           : failure;
     }
     conversation.releaseErrandTo(heldBytes);

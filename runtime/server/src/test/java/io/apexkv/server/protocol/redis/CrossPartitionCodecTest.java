@@ -188,7 +188,8 @@ class CrossPartitionCodecTest {
         millis += 100;
         client.error(error);
       }
-      String reply = client.replies().replace("; delete one key per command", "");
+      String reply =
+          client.replies().replace("; delete at most 64 keys of one partition, or use FLUSHDB", "");
       assertEquals("-ERR " + error + "\r\n", reply);
     }
   }
@@ -209,11 +210,36 @@ class CrossPartitionCodecTest {
   }
 
   @Test
-  void withoutTheSettingReadsAreAtomicAndDeletionsRefused() {
+  void withoutTheSettingReadsAreAtomicAndDeletionsGoKeyByKey() {
     isEnabled = false;
     client.receive("DEL a b\r\nMGET a b\r\n");
-    assertTrue(client.replies().contains("--cross-partition-transactions"));
+    assertEquals(List.of(ClientCommand.DEL, ClientCommand.DEL), pending());
+    client.answer(ClientAnswer.OK);
+    client.answer(ClientAnswer.OK);
+    assertEquals(":2\r\n", client.replies());
     assertEquals(ONE_LONG_READ, pending());
+  }
+
+  @Test
+  void aLongDeletionIsRefusedWholeIfMemoryIsFull() {
+    client.receive("DEL" + " a".repeat(65) + "\r\n");
+    while (!client.requests.isEmpty()) {
+      assertEquals(ONE_TXN, pending());
+      client.error(ErrorCause.LEADER_MEMORY_FULL.message());
+    }
+    assertTrue(client.replies().endsWith("or use FLUSHDB\r\n"));
+  }
+
+  @Test
+  void atLevel4APipelineWaitsForNoReceipt() {
+    level = ClusterLevel.OLDEST;
+    client.receive("SET a 1\r\nSET b 1\r\n");
+    assertEquals(List.of(ClientCommand.PUT, ClientCommand.PUT), pending());
+
+    level = Compatibility.PROGRAM_LEVEL;
+    millis++;
+    client.receive("SET a 2\r\n");
+    assertEquals(2, pending().size());
   }
 
   @ParameterizedTest

@@ -76,6 +76,20 @@ class PipelineCodecTest {
   }
 
   @Test
+  void aBatchWithoutALeaderFailsAsAWhole() {
+    client.receive(array("INCRBYFLOAT", "{a}1", "1") + array("SET", "{a}2", "x"));
+    client.error("NO_LEADER: none");
+    assertEquals("-ERR NO_LEADER: none\r\n".repeat(2), client.replies());
+    assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void aWideReadJoinsNoWrite() {
+    client.receive(array(("MGET" + " a".repeat(100)).split(" ")) + array("SET", "a", "x"));
+    assertEquals(List.of(ClientCommand.READ_TXN), pending());
+  }
+
+  @Test
   void aCacheWaitsForNoReceipt() {
     client = connect(RedisAtomicity.PARTITION);
     client.receive("SET a 1\r\nSET b 1\r\n");

@@ -48,7 +48,7 @@ class RedisClusterTest {
   }
 
   @Test
-  void writesAcrossGroupsAreRefusedAndReadsWork() throws IOException {
+  void atomicWritesAcrossGroupsAreRefusedAndOtherCommandsWork() throws IOException {
     assertEquals(CROSSSLOT, client.call("MSET k0 x k1 x k2 x k3 x k4 x k5 x"));
     client.call("MULTI");
     client.call("DEL k0 k1 k2 k3 k4 k5");
@@ -58,8 +58,8 @@ class RedisClusterTest {
     nodes.fill("k", 3);
     assertEquals("*[\"v\", \"v\", \"v\", $-1, $-1, $-1]", client.call("MGET k0 k1 k2 k3 k4 k5"));
     assertEquals(":3", client.call("EXISTS k0 k1 k2 k3 k4 k5"));
-    assertEquals(CROSSSLOT, client.call("DEL k0 k1 k2 k3 k4 k5"));
-    assertEquals(":9", client.call("DBSIZE"));
+    assertEquals(":3", client.call("DEL k0 k1 k2 k3 k4 k5"));
+    assertEquals(":6", client.call("DBSIZE"));
   }
 
   @Test

@@ -10,7 +10,6 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -110,16 +109,6 @@ class RedisCodecTest {
     assertEquals(
         "-UNKNOWN some keys may have been deleted, but then: NO_LEADER: none\r\n+PONG\r\n",
         client.replies());
-  }
-
-  @Test
-  void aLongDeletionIsRefusedWholeIfMemoryIsFull() {
-    client.receive("DEL" + " a".repeat(65) + "\r\n");
-    while (!client.requests.isEmpty()) {
-      assertEquals(List.of(ClientCommand.TXN), pending());
-      client.error(ErrorCause.LEADER_MEMORY_FULL.message());
-    }
-    assertTrue(client.replies().endsWith("; delete one key per command\r\n"));
   }
 
   @Test
