@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  * leader, one poll at a time and within the client's credit, so it holds no changes.
  *
  * <p>A failed poll may have taken changes with it. So it is never repeated: the watch ends with
- * BUSY, and the client watches again from its own position.
+ * BUSY, and the client watches again from its own position. Only a poll that found no room on the
+ * way to a connected leader waits for the next round.
  */
 final class RelayedWatch implements Watch {
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
@@ -38,6 +39,7 @@ final class RelayedWatch implements Watch {
   private int creditBytes;
   private boolean hasBegun;
   private boolean isAsking;
+  private boolean awaitsRound;
   private boolean isClosed;
 
   /**
@@ -90,6 +92,10 @@ final class RelayedWatch implements Watch {
     if (isClosed && hasBegun) {
       return;
     }
+    awaitsRound = hasBegun && reply.isUnsent() && calls.reaches(group);
+    if (awaitsRound) {
+      return;
+    }
     if (reply.code() == ClientAnswer.CHANGES) {
       pass(reply.payload());
       return;
@@ -99,7 +105,7 @@ final class RelayedWatch implements Watch {
     } else {
       String cause = reply.error().isEmpty() ? "" : " (" + reply.error() + ")";
       String text = "BUSY: group " + group + " has no leader that serves this watch" + cause;
-      sendNext(ClientAnswer.ERROR, string(text + "; watch again"));
+      sendError(text + "; watch again");
     }
     if (!isClosed) {
       remover.accept(this);
@@ -118,12 +124,10 @@ final class RelayedWatch implements Watch {
     }
   }
 
-  private static ByteBuffer string(String text) {
-    ByteBuffer string = ByteBuffer.allocate(Integer.BYTES + text.length()).putInt(text.length());
-    for (int i = 0; i < text.length(); i++) {
-      string.put((byte) text.charAt(i));
-    }
-    return string;
+  private void sendError(String text) {
+    ByteBuffer frame = ByteBuffer.allocate(PAYLOAD + Integer.BYTES + text.length());
+    int bytes = ClientFrame.text(frame, 0, ClientAnswer.ERROR, leader, 0, text);
+    sendNext(ClientAnswer.ERROR, frame.slice(PAYLOAD, bytes - PAYLOAD));
   }
 
   private void sendNext(int code, ByteBuffer payload) {
@@ -149,6 +153,9 @@ final class RelayedWatch implements Watch {
   }
 
   void audit() {
-    Check.that(isAsking || creditBytes <= 0, "a relayed watch with credit polls", creditBytes);
+    Check.that(
+        isAsking || awaitsRound || creditBytes <= 0,
+        "a relayed watch with credit polls",
+        creditBytes);
   }
 }

@@ -33,6 +33,11 @@ public final class StepCalls {
       return new Reply(ClientAnswer.ERROR, KeySpan.OPEN, error);
     }
 
+    /** Whether the step never left this node. */
+    public boolean isUnsent() {
+      return error.equals(NOT_SENT.error);
+    }
+
     /** Whether the step may have been applied despite an error. */
     boolean isInDoubt() {
       return ErrorWord.UNKNOWN.matches(error);
@@ -63,7 +68,8 @@ public final class StepCalls {
     timeoutNanos = timing.patienceNanos();
   }
 
-  boolean reaches(long group) {
+  /** Whether this node leads the group, or is connected to its leader. */
+  public boolean reaches(long group) {
     int leader = groups.get(group).raft().leaderNode();
     return leader == link.node() || link.isConnected(leader);
   }

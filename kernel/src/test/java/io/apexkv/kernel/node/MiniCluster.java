@@ -36,7 +36,7 @@ final class MiniCluster {
   final DigestingEngines.SnapshotHashes snapshotHashes = new DigestingEngines.SnapshotHashes();
 
   static final long MILLI = 1_000_000;
-  private static final int CREDIT = 1 << 22;
+  static final int CREDIT = 1 << 22;
 
   /** Memory without a noticeable bound. */
   private static final int MANY_CHUNKS = 4096;

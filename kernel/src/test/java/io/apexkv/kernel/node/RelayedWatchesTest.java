@@ -139,6 +139,38 @@ final class RelayedWatchesTest extends OneGroupFixture {
     assertEquals(0, watchesOf(leader) + watchesOf(relay));
   }
 
+  /** Changes the room on the way to the leader, as large requests in flight would. */
+  private void addRoom(int bytes) {
+    relay.kernel.sendSpace(cluster.now, leader.node, bytes);
+  }
+
+  @Test
+  void aPollThatFindsNoRoomWaitsForTheNextRound() {
+    MiniWatch watch = watch("a", NOW, PLENTY);
+    watch.news();
+    addRoom(-MiniCluster.CREDIT + 2_000);
+    put("a", "1");
+    assertEquals("a=1", watch.news());
+    put("a", "2");
+    assertEquals("", watch.news());
+    addRoom(MiniCluster.CREDIT - 2_000);
+    cluster.run(200);
+    assertEquals("a=2<1", watch.news());
+  }
+
+  @Test
+  void aPollThatWaitsForRoomEndsWithTheConnection() {
+    MiniWatch watch = watch("a", NOW, PLENTY);
+    watch.news();
+    addRoom(-MiniCluster.CREDIT + 2_000);
+    put("a", "1");
+    assertEquals("a=1", watch.news());
+    cluster.isolate(relay);
+    cluster.disconnect(relay.node, leader.node);
+    cluster.run(200);
+    assertBegins("BUSY: group 1 has no leader that serves this watch", watch.news());
+  }
+
   @Test
   void aSlowReaderLearnsThatTheHistoryIsGone() {
     MiniWatch watch = watch("a*", NOW, 0);
