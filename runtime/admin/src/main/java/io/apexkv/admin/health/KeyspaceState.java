@@ -22,8 +22,14 @@ import java.util.stream.Stream;
  * One quorum keyspace, as the servers that answered see it.
  *
  * @param reports by server
+ * @param outOfReach servers that run, but that the caller can't ask. They count for quorums
  */
-public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
+public record KeyspaceState(
+    Keyspace keyspace, Map<Integer, KeyspaceReport> reports, List<Integer> outOfReach) {
+
+  public KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
+    this(keyspace, reports, List.of());
+  }
 
   /** A server's state for the keyspace; null if it did not respond, or does not serve it now. */
   public @Nullable Holding holding(int server) {
@@ -45,7 +51,11 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
 
   /** The given servers that did not respond, or do not serve the keyspace; ascending. */
   public List<Integer> absent(Collection<Integer> servers) {
-    return servers.stream().filter(server -> holding(server) == null).distinct().sorted().toList();
+    return servers.stream()
+        .filter(server -> holding(server) == null && !outOfReach.contains(server))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /**
@@ -73,7 +83,7 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
       return 0;
     }
     return keyspace.settings().isSloppy()
-        ? answering(reports.keySet())
+        ? answering(reports.keySet()) + outOfReach.size()
         : Math.min(
             answering(keyspace.copies().get(partition)), answering(keyspace.next().get(partition)));
   }

@@ -188,6 +188,7 @@ public final class BackupCommand extends ClusterCommand {
         BackupWriter writer = new BackupWriter(target);
         ProgressLine progress = new ProgressLine(screen)) {
       ClusterMap known = sources.retry("reach a leader of group 1", sources::map);
+      sources.requireReach(maxPauseMillis > 0);
       ClusterMap map = withoutKeyspaces ? ClusterMap.UNKNOWN : known;
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, sources, map, timeout, progress);
       ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());

@@ -27,6 +27,7 @@ import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Configuration;
 import java.io.IOException;
 import java.time.Duration;
@@ -165,7 +166,12 @@ record Census(List<Voice> voices, Map<Integer, KeyspaceReport> keyspaceReports)
               ? "The cluster has no quorum keyspace."
               : "Give one of these: " + String.join(", ", names) + ".");
     }
-    return new KeyspaceState(keyspace, keyspaceReports);
+    List<Integer> outOfReach =
+        map().servers().stream()
+            .map(ServerRow::id)
+            .filter(server -> voice(server) == null && of(server) == Liveness.READY)
+            .toList();
+    return new KeyspaceState(keyspace, keyspaceReports, outOfReach);
   }
 
   /** Asks for the keyspaces with history. */

@@ -62,7 +62,8 @@ final class KeyspaceDropCommand extends MapCommand {
   private void dropQuorum(Census census) {
     KeyspaceState state = census.keyspace(name);
     if (!yes) {
-      requireConsent("keyspace " + name + " with " + Amounts.count(state.keys(), "key"));
+      String keys = state.outOfReach().isEmpty() ? Amounts.count(state.keys(), "key") : "its keys";
+      requireConsent("keyspace " + name + " with " + keys);
     }
     int id = state.keyspace().id();
     change(census, new MapChange.DropKeyspace(id), map -> map.keyspaces().isDropped(id));

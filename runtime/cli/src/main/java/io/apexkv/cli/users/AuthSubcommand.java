@@ -87,7 +87,8 @@ abstract class AuthSubcommand extends ClusterCommand {
       throw new UserMistake(
           LAGS,
           "the change is made, but " + Amounts.numbered("node", nodes) + " did not confirm it.",
-          "Such a node uses the old permissions until it reaches the others. See 'apex status'.");
+          "Such a node uses the old permissions until it reaches the others. See 'apex status'."
+              + " Through a forwarded port, only the node behind it can confirm.");
     }
   }
 

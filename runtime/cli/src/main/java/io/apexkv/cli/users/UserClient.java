@@ -46,9 +46,15 @@ public final class UserClient {
     }
   }
 
-  /** The servers that must confirm a change. Withheld servers are never contacted. */
+  /**
+   * The servers that must confirm a change. Withheld servers are never contacted.
+   *
+   * @param source the server that has listed them, with the address at which it answered
+   */
   private record Servers(
-      List<ClusterDescription.Member> described, List<ClusterDescription.Member> withheld) {}
+      List<ClusterDescription.Member> described,
+      List<ClusterDescription.Member> withheld,
+      ClusterDescription.Member source) {}
 
   private final List<ClusterDescription.Member> members;
   private final ClusterClient cluster;
@@ -80,7 +86,9 @@ public final class UserClient {
       try (cluster) {
         ClusterDescription description = cluster.describe();
         return new Servers(
-            description.members(), WithheldServers.of(description, cluster.connection()));
+            description.members(),
+            WithheldServers.of(description, cluster.connection()),
+            new ClusterDescription.Member(description.node(), cluster.address()));
       } catch (IOException failed) {
         retries.accept(failed.getMessage());
       }
@@ -93,8 +101,28 @@ public final class UserClient {
   }
 
   private NodeResponse ask(String address) {
+    return ask(address, NodeConnection::users);
+  }
+
+  /** The source may be behind a forwarded port, or behind a balancer that picks another server. */
+  private NodeResponse askMember(
+      ClusterDescription.Member member, ClusterDescription.Member source) {
+    NodeResponse direct = ask(member.address());
+    return direct.report() != null || direct.isRefusal() || member.node() != source.node()
+        ? direct
+        : ask(
+            source.address(),
+            node -> {
+              if (node.describe().node() != source.node()) {
+                throw new IOException("another server answers there");
+              }
+              return node.users();
+            });
+  }
+
+  private NodeResponse ask(String address, AdminClient.Request<UserReport> request) {
     try {
-      return new NodeResponse(cluster.callAt(address, READ_TIMEOUT, NodeConnection::users), "");
+      return new NodeResponse(cluster.callAt(address, READ_TIMEOUT, request), "");
     } catch (IOException failed) {
       return new NodeResponse(null, String.valueOf(failed.getMessage()));
     }
@@ -242,7 +270,8 @@ public final class UserClient {
     List<ClusterDescription.Member> lagging = servers.described();
     while (true) {
       List<ClusterDescription.Member> asked = lagging;
-      List<NodeResponse> answers = AdminClient.fanOut(asked, member -> ask(member.address()));
+      List<NodeResponse> answers =
+          AdminClient.fanOut(asked, member -> askMember(member, servers.source()));
       lagging =
           IntStream.range(0, asked.size())
               .filter(i -> !hasPersisted(answers.get(i).report(), version))
