@@ -2,16 +2,12 @@ package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ErrorCause;
 
 /** DBSIZE. It counts the keys of all partitions at one moment, or else asks one after the other. */
 final class KeyCounting implements Errand {
 
-  /** About four seconds, as long as a request waits for a leader. */
-  private static final int MAX_MAP_POLLS = 800;
-
   private final Conversation talk;
-  private int mapPolls;
+  private final PolicyWait policy;
   private int partition;
   private long keys;
 
@@ -20,6 +16,7 @@ final class KeyCounting implements Errand {
 
   KeyCounting(Conversation talk) {
     this.talk = talk;
+    policy = new PolicyWait(talk);
     countsAll =
         talk.port.placement.partitions() > 1 && talk.port.atomicity != RedisAtomicity.PARTITION;
   }
@@ -48,7 +45,7 @@ final class KeyCounting implements Errand {
   @Override
   public void answered(AnswerReader answer) {
     if (answer.isFailure()) {
-      failed(answer.failure());
+      countsAll &= !policy.isLevelTooLow(answer.failure());
     } else if (answer.code() == ClientAnswer.NOT_FOUND) {
       shouldBackOff = true; // the leader is still counting
     } else {
@@ -57,16 +54,6 @@ final class KeyCounting implements Errand {
     }
     if (hasEnded()) {
       talk.port.out.integer(keys);
-    }
-  }
-
-  private void failed(RedisError failure) {
-    if (failure.is(ErrorCause.LEVEL_TOO_LOW)) {
-      countsAll = false;
-    } else if (failure.is(ErrorCause.MAP_LOADING) && ++mapPolls <= MAX_MAP_POLLS) {
-      shouldBackOff = true;
-    } else {
-      throw failure;
     }
   }
 

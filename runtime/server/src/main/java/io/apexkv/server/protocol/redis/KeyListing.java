@@ -1,7 +1,6 @@
 package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -18,9 +17,6 @@ final class KeyListing implements Errand {
 
   /** More than Redis' 10, because each cursor takes a log entry. */
   private static final int USUAL_COUNT = 100;
-
-  /** About four seconds, as long as a request waits for a leader. */
-  private static final int MAX_NAPS = 800;
 
   /** A nap takes 5 ms of this. */
   private static final int NAP_PERIOD_MILLIS = 6;
@@ -39,12 +35,10 @@ final class KeyListing implements Errand {
   private final KeyWalk walk;
   private final long mostKeys;
   private final ListedKeys keys;
+  private final PolicyWait policy;
 
   /** Whether the reply must show one moment. */
   private boolean isAtomic;
-
-  /** Counts the waits for a node that does not know the cluster's level yet. */
-  private int naps;
 
   /** When it last yielded to writers. */
   private long napMillis;
@@ -69,6 +63,7 @@ final class KeyListing implements Errand {
     this.walk = new KeyWalk(talk, pattern);
     this.mostKeys = mostKeys;
     keys = new ListedKeys(talk);
+    policy = new PolicyWait(talk);
     isAtomic =
         kind != Kind.SCAN
             && !talk.isInQuorumKeyspace()
@@ -180,7 +175,7 @@ final class KeyListing implements Errand {
     if (next != null) {
       talk.port.sharedCursors.stored(answer);
     } else if (answer.isFailure()) {
-      refused(answer.failure());
+      isAtomic &= !policy.isLevelTooLow(answer.failure());
     } else if (isLookingUp) {
       ScanCursors.Cursor found = ReplicatedScanCursors.read(cursorNumber, answer);
       if (found == null) {
@@ -203,15 +198,6 @@ final class KeyListing implements Errand {
     long nowMillis = talk.port.wallMillis.getAsLong();
     if (nowMillis - napMillis >= NAP_PERIOD_MILLIS && talk.sink().nap()) {
       napMillis = nowMillis;
-    }
-  }
-
-  /** A cluster that is held at level 4 has no atomic scan. */
-  private void refused(RedisError error) {
-    if (error.is(ErrorCause.LEVEL_TOO_LOW)) {
-      isAtomic = false;
-    } else if (!error.is(ErrorCause.MAP_LOADING) || ++naps > MAX_NAPS || !talk.sink().nap()) {
-      throw error;
     }
   }
 

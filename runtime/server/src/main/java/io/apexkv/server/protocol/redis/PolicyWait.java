@@ -1,8 +1,11 @@
 package io.apexkv.server.protocol.redis;
 
+import io.apexkv.kernel.wire.ErrorCause;
+
 /**
- * Determines for a Redis command whether the cluster allows cross-partition transactions. A node
- * that has just started may not know yet. The command then waits, or it could lose its atomicity.
+ * Determines for a Redis command whether the cluster allows cross-partition transactions, or has
+ * the level for a read of one moment. A node that has just started may not know yet. The command
+ * then waits, or it could lose its atomicity.
  */
 final class PolicyWait {
 
@@ -33,6 +36,23 @@ final class PolicyWait {
       }
     }
     return !isOver;
+  }
+
+  /**
+   * Whether a read of one moment was refused because the cluster is held at level 4. If the node
+   * does not know the level yet, the connection naps, and the command must ask again.
+   *
+   * @throws RedisError any other failure, and that one after a timeout
+   */
+  boolean isLevelTooLow(RedisError failure) {
+    if (failure.is(ErrorCause.LEVEL_TOO_LOW)) {
+      return true;
+    }
+    if (!failure.is(ErrorCause.MAP_LOADING) || ++polls > MAX_POLLS) {
+      throw failure;
+    }
+    conversation.sink().nap();
+    return false;
   }
 
   boolean isEnabled() {
