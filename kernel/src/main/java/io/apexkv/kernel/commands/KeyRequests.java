@@ -297,10 +297,10 @@ public final class KeyRequests implements CommandHandler {
     }
   }
 
-  private void answerSum(Request request, long[] counts) {
+  private void answerSum(Request request, long[] pairs) {
     long sum = 0;
-    for (long count : counts) {
-      sum += count;
+    for (int i = 1; i < pairs.length; i += 2) {
+      sum += pairs[i];
     }
     answers.index(request, sum);
   }
@@ -468,7 +468,7 @@ public final class KeyRequests implements CommandHandler {
           frame,
           offset,
           length,
-          (to, versions) -> AtomicScans.answerCut(answers, to, options, progress, versions));
+          (to, pairs) -> AtomicScans.answerCut(answers, to, options, progress, pairs));
     }
   }
 

@@ -68,13 +68,20 @@ final class AsyncReads implements Engine.ReadCallback {
   }
 
   /** Begins a SCAN of the state at a version; returns its work so far, in bytes. */
-  int scan(int slot, EntryMachine state, long version, long nowMillis) {
+  int scan(
+      int slot, EntryMachine state, long version, @Nullable ScanProgress progress, long nowMillis) {
     boolean hasRevisions = state.hasRevisions();
     long logTimeMillis = state.sessions().logTimeMillis();
+    long dueMillis =
+        progress == null
+            ? logTimeMillis
+            : progress.beginPage(version, logTimeMillis, AtomicScans.backlogMillis(state));
     answeredBytes = state.engine().mayWait() ? Engine.LOOKUP_WORK_BYTES : 0;
     scans.read(
         slot,
+        progress,
         state,
+        dueMillis,
         page -> {
           if (page == null) {
             failed(slot);
@@ -82,7 +89,7 @@ final class AsyncReads implements Engine.ReadCallback {
             finish(slot);
             answeredBytes +=
                 scans.answer(
-                    answering, slot, page, hasRevisions, version, logTimeMillis, nowMillis);
+                    answering, slot, progress, page, hasRevisions, version, dueMillis, nowMillis);
           }
         });
     return answeredBytes;

@@ -1,10 +1,12 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Knob;
-import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.state.TxnRecords;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.watch.GroupHistory;
@@ -27,11 +29,17 @@ public final class AtomicScans {
       "REFUSED: the scan found no single moment, because the history of changes was lost four"
           + " times; read faster or fewer keys, write less, or give the nodes more --memory";
 
+  private static final String STUCK =
+      "BUSY: the scan waits for the removal of expired keys, but a transaction still locks one;"
+          + " try again";
+
   private final Answers answers;
   private final Limits limits;
   private final int budgetBytes;
+  private final long timeoutMillis;
 
   // The current answer.
+  private long cut;
   private int at;
   private int count;
   private int workBytes;
@@ -41,17 +49,24 @@ public final class AtomicScans {
 
   private int rows;
 
-  AtomicScans(Answers answers, Limits limits, Knobs knobs) {
+  AtomicScans(Answers answers, Config config) {
     this.answers = answers;
-    this.limits = limits;
-    long pagesBytes = (long) PAGES_OF_CHANGES * knobs.get(Knob.SCAN_PAGE_BYTES);
+    limits = config.limits();
+    timeoutMillis = config.timing().leaderWaitNanos() / 1_000_000;
+    long pagesBytes = (long) PAGES_OF_CHANGES * config.knobs().get(Knob.SCAN_PAGE_BYTES);
     budgetBytes = (int) Math.min(pagesBytes, limits.maxValueBytes());
   }
 
-  /** Answers with an empty page, whose continuation has these versions for a cut. */
+  /** The log time, if some stored keys may be due; else 0. */
+  static long backlogMillis(EntryMachine state) {
+    long logTimeMillis = state.sessions().logTimeMillis();
+    return state.engine().firstExpiryMillis() <= logTimeMillis ? logTimeMillis : 0;
+  }
+
+  /** Answers with an empty page, whose continuation has this cut. */
   public static void answerCut(
-      Answers answers, Request to, int options, ScanProgress progress, long[] versions) {
-    progress.cutAt(versions);
+      Answers answers, Request to, int options, ScanProgress progress, long[] pairs) {
+    progress.cutAt(pairs);
     answerEmpty(answers, to, options, progress);
   }
 
@@ -69,10 +84,17 @@ public final class AtomicScans {
 
   /** Answers with the next changes of a group; returns the work, in bytes. */
   int answerChanges(
-      Request to, ScanRange range, ScanProgress progress, GroupHistory history, long nowMillis) {
+      Request to,
+      ScanRange range,
+      ScanProgress progress,
+      GroupHistory history,
+      EntryMachine state,
+      long nowMillis) {
     long after = progress.position();
     long target = progress.target(history.applied());
-    if (!history.hasAllAfter(after) || after > target || target > history.applied()) {
+    if (!history.hasAllAfter(after, range.wantsValues())
+        || after > target
+        || target > history.applied()) {
       ScanProgress restarted = progress.restarted();
       if (restarted == null) {
         answers.error(to, NO_MOMENT);
@@ -81,24 +103,38 @@ public final class AtomicScans {
       }
       return ClientFrame.HEADER_BYTES;
     }
-    if (!answers.begin(to, Scans.maxAnswerBytes(limits, progress))) {
+    if (answers.refuses(to, isStuck(progress.backlogMillis(), state, nowMillis) ? STUCK : null)
+        || !answers.begin(to, Scans.maxAnswerBytes(limits, progress))) {
       return ClientFrame.HEADER_BYTES;
     }
     int head = answers.offset() + ClientFrame.HEADER_BYTES;
     at = head + ScanRange.PAGE_HEAD_BYTES;
+    cut = progress.cut(history.applied());
     count = 0;
     workBytes = 0;
     version = after + 1;
     rows = 0;
     boolean isComplete =
         history.visit(after, target, (buffer, row) -> add(range, progress, buffer, row, nowMillis));
-    progress.advanced(isComplete ? target : version - 1, isComplete ? 0 : rows, history.applied());
+    progress.advanced(
+        isComplete ? target : version - 1,
+        isComplete ? 0 : rows,
+        history.applied(),
+        state.engine().firstExpiryMillis());
     ByteBuffer rest = progress.encode();
     at = ChangeRow.putString(answers.buffer(), at, rest, 0, rest.capacity());
     int options = range.options() | ScanRange.CHANGES;
     ScanRange.putPageHead(answers.buffer(), head, history.applied(), options, count);
     answers.endRead(to, ClientAnswer.PAGE, at - head);
     return ClientFrame.HEADER_BYTES + workBytes;
+  }
+
+  /** No tick removes a locked key, or any that expires later. */
+  private boolean isStuck(long backlogMillis, EntryMachine state, long nowMillis) {
+    TxnRecords records = state.txnRecords();
+    return records != null
+        && records.firstExpiryMillis() <= backlogMillis
+        && nowMillis - backlogMillis > timeoutMillis;
   }
 
   /** Adds a change to the answer if the client needs it; false if the answer is full. */
@@ -109,7 +145,9 @@ public final class AtomicScans {
       rows = 0;
     }
     if (version > progress.position() + 1 || rows >= progress.sentRows()) {
-      boolean isWanted = isWanted(range, buffer, row);
+      boolean isInCut =
+          version <= cut || ChangeRow.expiresAtMillis(buffer, row) <= progress.backlogMillis();
+      boolean isWanted = isInCut && isWanted(range, buffer, row);
       int valueBytes = range.wantsValues() ? ChangeRow.valueLength(buffer, row) : 0;
       int rowBytes = Scans.ROW_BYTES + ChangeRow.keyLength(buffer, row) + valueBytes;
       int bytes = isWanted ? rowBytes : LOOK_BYTES;

@@ -38,6 +38,7 @@ public final class Histories {
   /** Why a group records. */
   private static final class Demand {
     long untilNanos;
+    long ttlsUntilNanos;
 
     /** Whether it had a watch here since the last round; then the others were told of it. */
     boolean isLocal;
@@ -110,8 +111,13 @@ public final class Histories {
   }
 
   /** A client gets a page of a group here, and may want to watch from its index on. */
-  void scanned(long group) {
-    demand(group, knobs.get(Knob.SCAN_RECORDING_MILLIS) * 1_000_000L);
+  void scanned(long group, boolean wantsTtls) {
+    long nanos = knobs.get(Knob.SCAN_RECORDING_MILLIS) * 1_000_000L;
+    Demand demand = demand(group, nanos);
+    if (wantsTtls) {
+      demand.ttlsUntilNanos = clock.nowNanos() + nanos;
+      of(group).recordTtls(true);
+    }
   }
 
   private Demand demand(long group, long nanos) {
@@ -119,6 +125,7 @@ public final class Histories {
     if (demand == null) {
       demand = new Demand();
       demand.untilNanos = clock.nowNanos();
+      demand.ttlsUntilNanos = clock.nowNanos();
       demands.put(group, demand);
       of(group).startRecording();
       roundAtNanos = Math.min(roundAtNanos, clock.nowNanos() + ROUND_NANOS);
@@ -142,6 +149,7 @@ public final class Histories {
     for (int i = demands.first(); i >= 0; i = demands.next(i)) {
       long group = demands.keyAt(i);
       demands.valueAt(i).isLocal = false;
+      of(group).recordTtls(demands.valueAt(i).ttlsUntilNanos > clock.nowNanos());
       if (of(group).hasWatches()) {
         wantedHere(group);
       } else if (demands.valueAt(i).untilNanos <= clock.nowNanos()) {

@@ -138,13 +138,14 @@ public final class MapService {
 
   /**
    * The error for a request that needs a feature; null if the cluster has it. A new cluster gets
-   * its level with its first map, so the request is repeated until then.
+   * its level with its first map, so the request is repeated until then. A map that {@link
+   * #isBehind} decides too, because without a quorum it stays so.
    */
   public @Nullable String refusal(FeatureGate gate) {
     if (allows(gate)) {
       return null;
     }
-    return map.incarnation() == 0 || mayBeOutdated()
+    return map.incarnation() == 0 || isLoading()
         ? ErrorCause.MAP_LOADING.message()
         : gate.refusal();
   }
@@ -222,7 +223,11 @@ public final class MapService {
   /** Whether this node has a reason to expect a newer map. */
   public boolean mayBeOutdated() {
     boolean awaitsFirst = foundsWithTransactions && map.incarnation() == 0;
-    return !life.isRecovered() || !knowsThisServer() || isReplaying() || isBehind() || awaitsFirst;
+    return isLoading() || isBehind() || awaitsFirst;
+  }
+
+  private boolean isLoading() {
+    return !life.isRecovered() || !knowsThisServer() || isReplaying();
   }
 
   /** See {@link io.apexkv.kernel.AdminOrder#FOUND_WITH_TRANSACTIONS}. */

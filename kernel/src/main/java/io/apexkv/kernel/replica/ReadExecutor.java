@@ -12,9 +12,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.state.TxnRecords;
-import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.KeyCounter;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -62,7 +60,7 @@ final class ReadExecutor {
     damaged = new DamagedReads(config.timing(), clock, reads, admission, answers);
     transactionReads = new TransactionReads(config, clock, reads, admission, answers, damaged);
     scans = new Scans(answers, reads, config);
-    atomicScans = new AtomicScans(answers, limits, knobs);
+    atomicScans = new AtomicScans(answers, config);
     asyncReads = new AsyncReads(reads, admission, answers, scans, damaged);
     revisionReads = new RevisionReads(limits, clock, reads, admission, answers, damaged, knobs);
   }
@@ -163,8 +161,8 @@ final class ReadExecutor {
   private int scan(int slot, Applier applier) {
     Group raft = applier.raft();
     long group = raft.view().group();
-    histories.scanned(group);
     ScanProgress progress = scans.progress(slot);
+    histories.scanned(group, progress != null && scans.range(slot).wantsValues());
     long nowMillis = applier.machine().sessions().logTimeMillis();
     if (progress != null && raft.isLeader()) {
       nowMillis = Math.max(nowMillis, raft.time().stamp(clock.nowNanos(), clock.wallMillis()));
@@ -173,13 +171,14 @@ final class ReadExecutor {
       }
     }
     if (progress == null || progress.step() == ScanProgress.Step.PAGE) {
-      return asyncReads.scan(slot, applier.machine(), applier.version(), nowMillis);
+      return asyncReads.scan(slot, applier.machine(), applier.version(), progress, nowMillis);
     }
     reads.request(slot).copyTo(answering);
     admission.finish(answering);
     ScanRange range = scans.range(slot);
     reads.remove(slot);
-    return atomicScans.answerChanges(answering, range, progress, histories.of(group), nowMillis);
+    return atomicScans.answerChanges(
+        answering, range, progress, histories.of(group), applier.machine(), nowMillis);
   }
 
   /** Whether a read needs a key whose transaction may have committed in other partitions. */
@@ -222,18 +221,17 @@ final class ReadExecutor {
   }
 
   private int countKeys(int slot, EntryMachine state) {
-    KeyCounter counter = state.hasRevisions() ? state.engine().keyCounter(knobs) : null;
-    Cursor.State count = counter == null ? Cursor.State.END : counter.poll();
-    if (count == Cursor.State.FAILED) {
+    long keys = transactionReads.countKeys(state);
+    if (keys == TransactionReads.DAMAGED) {
       damaged.failed(slot);
       return 0;
     }
     Request request = reads.request(slot);
     admission.finish(request);
-    if (count == Cursor.State.WAIT) {
+    if (keys == TransactionReads.COUNTING) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
     } else {
-      answers.index(request, counter == null ? state.engine().visibleSize() : counter.keys());
+      answers.index(request, keys);
     }
     reads.remove(slot);
     return ClientFrame.HEADER_BYTES;

@@ -17,12 +17,15 @@ import java.util.List;
  * the cut. A key that has no such change still had its page's value at the cut. A lone group's cut
  * is its last page.
  *
+ * <p>A key is absent as soon as it is due, but its removal may follow the cut. So if a group has a
+ * <i>backlog</i> of due keys at the cut, the scan reads on until all those are removed.
+ *
  * <p>Between pages it <i>polls</i> the changes of the groups in turn, so that a long scan stays
  * within their histories. If a history is lost nevertheless, the scan restarts.
  *
  * <pre>
  *   group u64 · restarts u8 · scanning u16 · polled u16 · flags u8 · pages u64 · sentRows u32
- *   for each group: position u64 · cut u64
+ *   for each group: position u64 · cut u64 · backlogMillis u64
  *   cursor
  * </pre>
  *
@@ -50,6 +53,10 @@ public final class ScanProgress {
   private final long[] positions;
 
   private final long[] cut;
+
+  /** By group: the cut's log time, while the client may have keys that were due then; else 0. */
+  private final long[] backlogMillis;
+
   private int restarts;
 
   /** The number of groups whose pages were all read. */
@@ -71,6 +78,7 @@ public final class ScanProgress {
     this.restarts = restarts;
     positions = new long[groups.size()];
     cut = new long[groups.size()];
+    backlogMillis = new long[groups.size()];
   }
 
   /** The progress of a parsed request; null if its continuation or group is invalid. */
@@ -95,6 +103,7 @@ public final class ScanProgress {
     for (int i = 0; i < cut.length; i++) {
       positions[i] = bytes.getLong();
       cut[i] = bytes.getLong();
+      backlogMillis[i] = bytes.getLong();
     }
     cursor = KeySpan.copyOf(bytes, fixedBytes(), cursorBytes);
     boolean isValidPhase =
@@ -111,14 +120,14 @@ public final class ScanProgress {
     bytes.putLong(group()).put((byte) restarts).putChar((char) scanning).putChar((char) polled);
     bytes.put((byte) flags).putLong(pages).putInt(sentRows);
     for (int i = 0; i < cut.length; i++) {
-      bytes.putLong(positions[i]).putLong(cut[i]);
+      bytes.putLong(positions[i]).putLong(cut[i]).putLong(backlogMillis[i]);
     }
     return bytes.put(fixedBytes(), cursor, 0, cursor.capacity());
   }
 
   /** The length of a continuation without its cursor. */
   int fixedBytes() {
-    return HEAD_BYTES + 2 * Long.BYTES * cut.length;
+    return HEAD_BYTES + 3 * Long.BYTES * cut.length;
   }
 
   public Step step() {
@@ -134,7 +143,7 @@ public final class ScanProgress {
       return flags == POLLING ? polled : scanning % cut.length;
     }
     int behind = 0;
-    while (behind < cut.length && positions[behind] == cut[behind]) {
+    while (behind < cut.length && positions[behind] == cut[behind] && backlogMillis[behind] == 0) {
       behind++;
     }
     return behind;
@@ -154,28 +163,46 @@ public final class ScanProgress {
     return cursor;
   }
 
-  /** A page of this version was read. An empty {@code rest} ends its group. */
-  void paged(long version, ByteBuffer rest) {
+  /**
+   * A page of a state begins; returns the log time by which it leaves out due keys. The pages of
+   * several groups pass intents, whose commit may revive such keys. So they leave out none.
+   */
+  long beginPage(long version, long logTimeMillis, long backlog) {
     if (cursor.capacity() == 0) {
       positions[scanning] = version;
     }
+    if (cut.length > 1) {
+      return 0;
+    }
+    setCut(0, version, cursor.capacity() > 0 ? backlog : 0);
+    return logTimeMillis;
+  }
+
+  /** An empty {@code rest} ends the page's group. */
+  void endPage(ByteBuffer rest) {
     cursor = rest;
     if (rest.capacity() == 0) {
       scanning++;
-      if (cut.length == 1) {
-        cutAt(new long[] {version});
-      }
+      flags = cut.length == 1 ? HAS_CUT : 0;
     } else if (++pages % PAGES_PER_POLL == 0) {
       polled = polled == 0 ? scanning : polled - 1; // upwards, it might only follow new groups
       flags = POLLING;
     }
   }
 
-  /** Sets the cut: a version for each group, in ascending order of the groups. */
-  void cutAt(long[] versions) {
+  /** Sets the cut: a version and a backlog for each group, in ascending order of the groups. */
+  void cutAt(long[] pairs) {
     Check.that(step() == Step.CUT, "the cut follows the last page");
-    System.arraycopy(versions, 0, cut, 0, cut.length);
+    for (int i = 0; i < cut.length; i++) {
+      setCut(i, pairs[2 * i], pairs[2 * i + 1]);
+    }
     flags = HAS_CUT;
+  }
+
+  /** A cut below the position means a lost log. Without a backlog, the scan notices that. */
+  private void setCut(int group, long version, long backlog) {
+    cut[group] = version;
+    backlogMillis[group] = version < positions[group] ? 0 : backlog;
   }
 
   /** The version after which the next changes begin. */
@@ -187,19 +214,32 @@ public final class ScanProgress {
     return sentRows;
   }
 
-  /** The version at which the next changes end, if the group has applied this one. */
-  long target(long applied) {
+  /** The version of the cut; before the cut is taken, the applied one. */
+  long cut(long applied) {
     return flags == HAS_CUT ? cut[current()] : applied;
   }
 
+  long backlogMillis() {
+    return flags == HAS_CUT ? backlogMillis[current()] : 0;
+  }
+
+  /** The version at which the next changes end, if the group has applied this one. */
+  long target(long applied) {
+    return backlogMillis() == 0 ? cut(applied) : Math.max(cut(applied), applied);
+  }
+
   /** The client gets all changes up to a version, and some rows of the next one. */
-  void advanced(long version, int rows, long applied) {
+  void advanced(long version, int rows, long applied, long firstExpiryMillis) {
     long target = target(applied);
     Check.that(version >= position() && version <= target, "changes end at the cut", version);
-    positions[current()] = version;
+    int group = current();
+    positions[group] = version;
     sentRows = rows;
     if (version == target && flags == POLLING) {
       flags = 0;
+    } else if (version == target && firstExpiryMillis > backlogMillis[group]) {
+      positions[group] = cut[group];
+      backlogMillis[group] = 0;
     }
   }
 

@@ -4,7 +4,6 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
@@ -14,6 +13,7 @@ import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.store.ItemPage;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ChangeRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Placement;
@@ -80,9 +80,13 @@ final class Scans {
   }
 
   /** Reads the keys of a SCAN that is well formed. */
-  void read(int slot, EntryMachine state, Consumer<@Nullable ItemPage> reader) {
-    narrow(progress(slot), state.hasRevisions());
-    long logTimeMillis = state.sessions().logTimeMillis();
+  void read(
+      int slot,
+      @Nullable ScanProgress progress,
+      EntryMachine state,
+      long logTimeMillis,
+      Consumer<@Nullable ItemPage> reader) {
+    narrow(slot, progress, state.hasRevisions());
     KeySpan span =
         new KeySpan(
             KeySpan.copyOf(range.lower(), 0, range.lowerLength()),
@@ -115,7 +119,8 @@ final class Scans {
   }
 
   /** Returns where the scan continues after the reserved MVCC keys; empty if it does not. */
-  private ByteBuffer narrow(@Nullable ScanProgress progress, boolean hasRevisions) {
+  private ByteBuffer narrow(int slot, @Nullable ScanProgress progress, boolean hasRevisions) {
+    range(slot);
     if (progress != null) {
       range.raiseLower(progress.cursor(), 0, progress.cursor().capacity());
     }
@@ -129,20 +134,20 @@ final class Scans {
    *
    * @param slot among the {@link PendingReads}, with the payload for a key; it is given back
    * @param index of the last entry that the page reflects
-   * @param logTimeMillis of that entry: keys that are due by then are absent
+   * @param logTimeMillis keys that are due by then are absent
    * @param nowMillis the log time from which TTLs count
    * @return the work, in bytes of entries that would take as long
    */
   int answer(
       Request to,
       int slot,
+      @Nullable ScanProgress progress,
       ItemPage page,
       boolean hasRevisions,
       long index,
       long logTimeMillis,
       long nowMillis) {
-    ScanProgress progress = progress(slot);
-    ByteBuffer behindRevisions = narrow(progress, hasRevisions);
+    ByteBuffer behindRevisions = narrow(slot, progress, hasRevisions);
     int length = reads.keyLength(slot);
     reads.remove(slot);
     if (!answers.begin(to, maxAnswerBytes(limits, progress))) {
@@ -169,7 +174,7 @@ final class Scans {
     ByteBuffer bound = page.rest().capacity() == 0 ? behindRevisions : page.rest();
     ByteBuffer rest = hasMore ? KeySpan.keyOf(range.isBackwards() ? last : item) : bound;
     if (progress != null) {
-      progress.paged(index, rest);
+      progress.endPage(rest);
       rest = progress.encode();
     }
     putString(rest, 0, rest.capacity());
@@ -201,8 +206,6 @@ final class Scans {
   }
 
   private void putString(ByteBuffer source, int offset, int length) {
-    answers.buffer().putInt(at, length);
-    Bytes.copy(source, offset, answers.buffer(), at + Integer.BYTES, length);
-    at += Integer.BYTES + length;
+    at = ChangeRow.putString(answers.buffer(), at, source, offset, length);
   }
 }

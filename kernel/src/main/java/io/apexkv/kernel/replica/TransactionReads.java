@@ -17,7 +17,6 @@ import io.apexkv.kernel.state.ReadEvaluator;
 import io.apexkv.kernel.state.ReadPage;
 import io.apexkv.kernel.state.TransactionEntry;
 import io.apexkv.kernel.state.TxnRecords;
-import io.apexkv.kernel.store.Cursor;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeyCounter;
 import io.apexkv.kernel.watch.ReadSet;
@@ -37,6 +36,10 @@ import java.util.Objects;
  * turn. Any other takes a snapshot then, and leaves the group's queue, so nothing waits for it.
  */
 final class TransactionReads {
+  // In place of a key count.
+  static final long COUNTING = -1;
+  static final long DAMAGED = -2;
+
   /** A lookup in memory takes about as long as to apply an entry of this size. */
   private static final int KEY_WORK_BYTES = 256;
 
@@ -121,14 +124,12 @@ final class TransactionReads {
       return fail(slot, "BUSY: the leader has dropped the read's keys; read again");
     }
     boolean countsKeys = set.span != null && set.span.countsKeys();
-    KeyCounter counter =
-        countsKeys && state.hasRevisions() ? state.engine().keyCounter(knobs) : null;
-    Cursor.State counting = counter == null ? Cursor.State.END : counter.poll();
-    if (counting == Cursor.State.FAILED) {
+    long keys = countsKeys ? countKeys(state) : 0;
+    if (keys == DAMAGED) {
       damaged.failed(slot);
       return 0;
     }
-    if (counting == Cursor.State.WAIT) {
+    if (keys == COUNTING) {
       return answer(slot, emptyPage(ReadStep.PARTIAL));
     }
     TxnRecords records = Objects.requireNonNull(state.txnRecords());
@@ -149,8 +150,21 @@ final class TransactionReads {
       return answer(slot, emptyPage(status));
     }
     set.takeSpan();
-    long keys = counter == null ? state.engine().visibleSize() : counter.keys();
-    return answer(slot, ReadPage.ofSpan(status, applier.version(), countsKeys ? keys : 0));
+    long number = countsKeys ? keys : AtomicScans.backlogMillis(state);
+    return answer(slot, ReadPage.ofSpan(status, applier.version(), number));
+  }
+
+  /** The number of a group's keys, {@link #COUNTING} or {@link #DAMAGED}. */
+  long countKeys(EntryMachine state) {
+    KeyCounter counter = state.hasRevisions() ? state.engine().keyCounter(knobs) : null;
+    if (counter == null) {
+      return state.engine().visibleSize();
+    }
+    return switch (counter.poll()) {
+      case WAIT -> COUNTING;
+      case FAILED -> DAMAGED;
+      default -> counter.keys();
+    };
   }
 
   private static ByteBuffer emptyPage(int status) {

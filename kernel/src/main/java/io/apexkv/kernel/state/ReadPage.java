@@ -54,14 +54,14 @@ public final class ReadPage {
   }
 
   /** The page of a set with a span, from 0 to its position. */
-  public static ByteBuffer ofSpan(int status, long version, long keys) {
+  public static ByteBuffer ofSpan(int status, long version, long number) {
     return ByteBuffer.allocate(ReadStep.PAGE_HEAD_BYTES + Short.BYTES + ResultCodes.NUMBER_BYTES)
         .put((byte) status)
         .putShort((short) 1)
         .putShort((short) 0)
         .put((byte) ResultCodes.NUMBER)
         .putLong(version)
-        .putLong(keys);
+        .putLong(number);
   }
 
   /** The clauses that the page may cover. */

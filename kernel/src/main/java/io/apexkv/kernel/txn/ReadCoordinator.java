@@ -104,8 +104,8 @@ public final class ReadCoordinator {
   /**
    * Runs a cut, at the leader of the first partition.
    *
-   * @param onCut answers the client; it gets each partition's version, or its key count if the span
-   *     counts keys
+   * @param onCut answers the client; it gets the two numbers of {@link ReadStep#COLLECT_SPAN} for
+   *     each partition
    */
   public void cut(
       Request request, GroupService group, ReadSpan span, BiConsumer<Request, long[]> onCut) {
@@ -113,13 +113,15 @@ public final class ReadCoordinator {
         request,
         group,
         id -> new ReadPlan(span, placement, id),
-        (asked, results) -> onCut.accept(asked, numbersOf(span, results)));
+        (asked, results) -> onCut.accept(asked, numbersOf(results)));
   }
 
-  private long[] numbersOf(ReadSpan span, ByteBuffer results) {
-    long[] numbers = new long[placement.partitions()];
-    int first = 2 + (span.countsKeys() ? Long.BYTES : 0); // after the status and the result's code
-    Arrays.setAll(numbers, i -> results.getLong(first + i * ResultCodes.NUMBER_BYTES));
+  private long[] numbersOf(ByteBuffer results) {
+    long[] numbers = new long[2 * placement.partitions()];
+    int first = 2; // after the status and the result's code
+    Arrays.setAll(
+        numbers,
+        i -> results.getLong(first + i / 2 * ResultCodes.NUMBER_BYTES + i % 2 * Long.BYTES));
     return numbers;
   }
 

@@ -59,6 +59,7 @@ public final class GroupHistory {
 
   private long jumps;
   private boolean isRecording;
+  private boolean recordsTtls;
 
   /**
    * The history of an empty replica. It does not record yet.
@@ -93,6 +94,11 @@ public final class GroupHistory {
   /** Keeps changes from now on. */
   public void startRecording() {
     isRecording = true;
+  }
+
+  /** Whether to record changes of TTLs too. They take much room, and watches skip them. */
+  public void recordTtls(boolean isWanted) {
+    recordsTtls = isWanted;
   }
 
   /** Forgets its changes, and keeps no more. It must have no watches. */
@@ -155,14 +161,14 @@ public final class GroupHistory {
     return ChangeRing.NONE;
   }
 
-  /** Whether the ring has every change above a version, also those of TTLs. */
-  public boolean hasAllAfter(long version) {
-    return Math.max(floor(), retimedFloor) <= version;
+  /** Whether the ring has every change above a version. */
+  public boolean hasAllAfter(long version, boolean withTtls) {
+    return floor() <= version && (!withTtls || retimedFloor <= version);
   }
 
   /** Visits the changes above one version and up to another; false if the visitor stopped. */
   public boolean visit(long after, long until, Visitor visitor) {
-    Check.that(hasAllAfter(after), "a visit misses no change", after);
+    Check.that(floor() <= after, "a visit misses no change", after);
     boolean resumes = ring.holds(visitedLink) && versionAt(visitedLink) <= after;
     long link = resumes ? Math.max(visitedLink, linkBefore(after)) : linkBefore(after);
     for (; link != ChangeRing.NONE && versionAt(link) <= until; link = ring.next(link)) {
@@ -219,7 +225,7 @@ public final class GroupHistory {
   void removes(ValueRef item, boolean isDue) {
     int kind = isDue ? ChangeRow.EXPIRED : ChangeRow.DELETED;
     record(
-        kind, item.buffer(), item.keyOffset(), item.keyLength(), item.buffer(), 0, 0, item, null);
+        kind, item.buffer(), item.keyOffset(), item.keyLength(), item.buffer(), 0, 0, item, item);
   }
 
   /** Records that the entry which is being applied stores an item. */
@@ -232,7 +238,7 @@ public final class GroupHistory {
 
   /** The entry that is being applied changes only the TTL of this item. */
   void retimes(ValueRef item) {
-    if (isRecording) {
+    if (isRecording && recordsTtls) {
       stores(ChangeRow.RETIMED, item, item);
     } else {
       retimedFloor = clock.applied() + 1;
@@ -243,7 +249,7 @@ public final class GroupHistory {
    * Records a change of the entry that is being applied.
    *
    * @param previous null if the key was absent
-   * @param item the new one; null for a removal, and for a plain PUT, which has no TTL
+   * @param item the new or removed one; null for a plain PUT, which has no TTL
    */
   void record(
       int kind,

@@ -37,7 +37,8 @@ public record ReadStep(int code, long id, int round, int since, Hold hold) {
 
   /**
    * A COLLECT with a key range in the place of the clauses. Each page of such a read set has one
-   * NUMBER: the group's version and key count.
+   * NUMBER: the group's version, and its key count if the range counts keys. Otherwise the version
+   * is followed by the log time if some stored keys may be due, or else by 0.
    */
   public static final int COLLECT_SPAN = 20;
 

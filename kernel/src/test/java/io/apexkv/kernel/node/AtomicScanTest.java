@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -100,6 +101,7 @@ final class AtomicScanTest {
   void showsOneStateThoughEachRequestFollowsAWrite(int groups, boolean hasValues, int pageBytes) {
     cluster = new MiniCluster(3, groups);
     cluster.setKnobs(Knobs.DEFAULT.with(Knob.SCAN_PAGE_BYTES, pageBytes));
+    cluster.restartEach();
     fill(0);
     new MiniOperator(cluster).ask(1, new MapChange.EnableCrossPartitionTransactions());
     cluster.run(200);
@@ -150,6 +152,51 @@ final class AtomicScanTest {
     assertTrue(ttl("ka") > 89_000 && ttl("ka") <= 90_000, ttls.toString());
     assertEquals(ScanRange.NO_TTL, ttl("kb"));
     assertEquals("old", items.get("ka"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "1, false", "3, true", "3, false"})
+  void keysThatExpireTogetherAreAbsentThoughTheirRemovalLags(int groups, boolean hasValues) {
+    cluster = new MiniCluster(3, groups);
+    cluster.setKnobs(Knobs.DEFAULT.with(Knob.EXPIRY_BATCH_KEYS, 1));
+    cluster.restartEach();
+    options = hasValues ? options : ScanRange.ATOMIC;
+    fill(0);
+    for (int i = 0; i < 4; i++) {
+      StringBuilder backlog = new StringBuilder("PUT k{t}m old");
+      for (int key = 60 * i; key < 60 * (i + 1); key++) {
+        backlog.append("; PUT f{t}").append(key).append(" 1 #1000");
+      }
+      run(backlog.toString());
+    }
+    run("PUT k{t}a 1 #1000; PUT k{t}z 1 #1000");
+    run("PUT k{t}b old #1150");
+    while (!items.containsKey("k{t}a")) {
+      step();
+    }
+    cluster.run(1_000);
+    finish();
+    assertEquals(List.of("k{t}b", "k{t}m"), List.copyOf(items.keySet()));
+  }
+
+  @Test
+  void recordsChangesOfTtlsOnlyForScansWithValues() {
+    fill(2);
+    step();
+    ByteBuffer withValues = continuation;
+    options = ScanRange.ATOMIC;
+    for (int i = 0; i < 2; i++) {
+      cluster.run(16_000);
+      continuation = ByteBuffer.allocate(0);
+      step();
+    }
+    run("EXPIRE ka #90000");
+    finish();
+    assertEquals(0, restarts);
+    options |= ScanRange.VALUES;
+    continuation = withValues;
+    finish();
+    assertEquals(1, restarts, "the history has recorded all the time, but not the EXPIRE");
   }
 
   @Test
@@ -215,6 +262,20 @@ final class AtomicScanTest {
     cluster = RollingUpgradeTest.released(3, 1);
     cluster.electAll();
     String answer = client().ask(ClientCommand.SCAN, request());
+    assertTrue(ErrorCause.LEVEL_TOO_LOW.matches(answer), answer);
+  }
+
+  @Test
+  void aHeldClusterRefusesItAlsoWhileAMapAwaitsItsQuorum() {
+    cluster = RollingUpgradeTest.released(3, 1);
+    cluster.electAll();
+    MiniServer leader = cluster.elect(0);
+    cluster.isolate(leader);
+    Payload change =
+        new Payload().raw(MapCodec.encode(new MapChange.EnableCrossPartitionTransactions()));
+    MiniClient.ordered(cluster, leader, 1).send(ClientCommand.CHANGE_MAP, change);
+    cluster.run(10);
+    String answer = MiniClient.ordered(cluster, leader, 2).ask(ClientCommand.SCAN, request());
     assertTrue(ErrorCause.LEVEL_TOO_LOW.matches(answer), answer);
   }
 

@@ -25,6 +25,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -92,6 +93,38 @@ final class UsersTest {
     long token = (long) 'b' << 56;
     assertEquals(CHANGES, at(1).ask(ClientCommand.WATCH, MiniWatch.ofTicket("ab", token)));
     assertBegins(NOT_ALLOWED, at(1).ask(ClientCommand.WATCH, MiniWatch.ofTicket("a", token)));
+  }
+
+  @Test
+  void anAtomicScanShowsOnlyThePermittedPrefix() {
+    asServer().write("ab1", "old");
+    asServer().write("ab2", "old");
+    UserTable table =
+        withAdmin(UserTable.OPEN)
+            .with(new RoleRow("r", List.of(new Grant(Permission.READ, 0, "ab"))));
+    assertEquals("OK", replace(0, table.with(table.users().getFirst().withRoles(List.of("r")))));
+    ByteBuffer rest = ByteBuffer.allocate(0);
+    List<String> keys = new ArrayList<>();
+    do {
+      assertBegins(NOT_ALLOWED, at(1).ask(ClientCommand.SCAN, atomicScan("a", rest)));
+      MiniClient reader = at(1);
+      reader.send(ClientCommand.SCAN, atomicScan("ab", rest));
+      ByteBuffer page = reader.frame().position(ClientFrame.HEADER_BYTES + Long.BYTES + 1);
+      for (int left = page.getInt(); left > 0; left--) {
+        keys.add(MiniClient.string(page));
+        page.getLong(); // the TTL
+      }
+      rest = ByteBuffer.allocate(page.getInt()).put(page).flip();
+      asServer().write("aa", "secret");
+      asServer().write("ab0", "new");
+      asServer().write("ac", "secret");
+    } while (rest.hasRemaining());
+    assertEquals(List.of("ab1", "ab2", "ab0"), keys);
+  }
+
+  private static Payload atomicScan(String prefix, ByteBuffer continuation) {
+    Payload head = new Payload().u64(1).u8(ScanRange.ATOMIC).u32(1).string(prefix);
+    return head.string("").string("").u32(continuation.capacity()).raw(continuation.duplicate());
   }
 
   @Test
