@@ -11,8 +11,6 @@ import io.apexkv.kernel.quorum.storage.KeyCursor;
 import io.apexkv.kernel.quorum.storage.Registers;
 import io.apexkv.kernel.quorum.storage.StoredKey;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.KeyspaceFrames;
@@ -227,13 +225,7 @@ final class SortedKeyCache {
   void audit() {
     completed.forEach(walk -> walk.window.audit());
     if (!completed.isEmpty() && registers.isReady()) {
-      MemoryEngine memtable = registers.engine().memtable();
-      ValueRef each = new ValueRef();
-      for (boolean has = memtable.firstFrom(KeySpan.OPEN, 0, 0, each);
-          has;
-          has = memtable.step(false, each)) {
-        audit(each);
-      }
+      registers.engine().audit(this::audit);
     }
   }
 

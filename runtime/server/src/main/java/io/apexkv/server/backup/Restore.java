@@ -1,6 +1,7 @@
 package io.apexkv.server.backup;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -12,7 +13,6 @@ import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.superblock.Superblock;
-import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
@@ -119,7 +119,7 @@ public final class Restore {
     int groups = split == null ? backup.header().groups() : split.groups();
     Superblock first = Superblock.restored(cluster, node, groups, terms);
     first = backup.header().policy() == null ? first.with(Superblock.NEW_CLUSTER) : first;
-    first = mayHaveLinks() ? first.raisedTo(ClusterLevel.FIVE) : first;
+    first = mayHaveLinks() ? first.raisedTo(Compatibility.PROGRAM_LEVEL) : first;
     DataDirectory.format(
         directory,
         backup.users().isPresent() ? first.withRestoredUsers() : first,

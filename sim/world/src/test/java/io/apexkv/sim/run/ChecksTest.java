@@ -20,7 +20,7 @@ class ChecksTest {
 
   private static final Pattern NAME =
       Pattern.compile(
-          "(?:String (?:NAME|VALIDATION|AUTHORIZED|REVOKED|NO_LEAK) ="
+          "(?:String (?:NAME|VALIDATION|AUTHORIZED|REVOKED|NO_LEAK|NEVER_EARLY|NO_ORPHANS) ="
               + " |super\\(|(?:REVISIONS|PAST_READS|DURABLE_WATCHES|PROGRESS|LEASE_ENDS)\\()\"([a-z-]+)\"");
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 

@@ -46,7 +46,7 @@ class ScenarioErrorsTest {
         "disk 1us spread 1us tail x|found 'x', expected a whole number from 0 to 1000000",
         "core 1,x|found '1,x', expected numbers from 1 to 16 as 1,3, or none",
         "outsiders odd|found 'odd', expected one of dead, isolated, deaf, mute, stuck",
-        "level 3|found '3', expected 4: the simulator runs no other level, so remove this line",
+        "level 3|found '3', expected 5: the simulator runs no other level, so remove this line",
         // declared faults
         "fault upgrade on 1 from 1s magnitude 3|found '3', expected a whole number from 4 to 5 (the"
             + " highest level that the new process allows)",
