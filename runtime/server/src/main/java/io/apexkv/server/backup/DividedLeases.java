@@ -21,7 +21,7 @@ import java.util.function.LongToIntFunction;
 /**
  * Keeps the leases of one partition whole in a {@link PartitionSplit}. A lease's home is the child
  * that gets its name. Its keys in other children join proxies, and each child gets the {@link
- * LeaseLink}s that its keys need. A lease without a name can't be renewed, so its keys just expire.
+ * LeaseLink}s that its keys need. A lease without a name has no home, so it must not be divided.
  *
  * <p>The partition is read twice, with a hash table that is in a temporary file if it is large. A
  * slot is {@code lease · child · nameHash · proxy}. With the child {@link #HOME} it describes a
@@ -33,6 +33,9 @@ final class DividedLeases implements AutoCloseable {
   static final int MAX_KEYS_IN_MEMORY = 1 << 18;
 
   private static final int HOME = -1;
+
+  /** In place of a child: the lease has no name, and the next field is its first key's child. */
+  private static final int NAMELESS = -2;
 
   // The fields of a slot.
   private static final int CHILD = 1;
@@ -46,6 +49,8 @@ final class DividedLeases implements AutoCloseable {
   private final LongToIntFunction childOfHash;
   private final MemorySegment table;
   private final long slots;
+
+  private boolean dividesNameless;
 
   /** Each leased item takes at most two slots. */
   DividedLeases(
@@ -95,6 +100,11 @@ final class DividedLeases implements AutoCloseable {
     item.set(leased, 0);
     long lease = item.lease();
     long slot = slotOf(lease, HOME);
+    if (isFree(slot)) {
+      noteNameless(lease, child);
+      router.route(child, leased);
+      return;
+    }
     long millis = LeaseEnd.timeToLiveMillis(item.expiryField());
     LeaseLink link =
         new LeaseLink(
@@ -102,7 +112,7 @@ final class DividedLeases implements AutoCloseable {
             get(slot, NAME_HASH),
             millis > 0 ? millis : item.expiresAtMillis() - parent.logTimeMillis());
     int home = childOfHash.applyAsInt(link.nameHash());
-    if (isFree(slot) || (!LeaseLink.isProxy(lease) && home == child)) {
+    if (!LeaseLink.isProxy(lease) && home == child) {
       router.route(child, leased);
     } else if (LeaseLink.isProxy(lease)) {
       addLink(child, lease, item.expiryField(), link, router);
@@ -114,6 +124,19 @@ final class DividedLeases implements AutoCloseable {
       link.adopt(adopted);
       router.route(child, adopted);
     }
+  }
+
+  private void noteNameless(long lease, int child) {
+    long slot = slotOf(lease, NAMELESS);
+    if (isFree(slot)) {
+      put(slot, lease, NAMELESS, child, 0);
+    }
+    dividesNameless |= get(slot, NAME_HASH) != child;
+  }
+
+  /** Whether a renewal through one key of a lease would miss others, which would then expire. */
+  boolean dividesNameless() {
+    return dividesNameless;
   }
 
   private void addLink(int child, long lease, long end, LeaseLink link, Router router)

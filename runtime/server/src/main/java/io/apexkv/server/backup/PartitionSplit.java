@@ -176,6 +176,13 @@ public final class PartitionSplit {
               router.route(childOf(group), item);
             }
           });
+      if (leases.dividesNameless()) {
+        throw new StartRefused(
+            "--groups would divide a lease of group %d whose name is deleted or taken over."
+                .formatted(parent.group()),
+            "Let it end, and take a new backup. If the old cluster is gone, first restore without"
+                + " --groups.");
+      }
     }
     if (misplaced[0] > 0) {
       throw new StartRefused(

@@ -128,10 +128,9 @@ public final class Restore {
 
   /** Whether a lease may have keys in several groups, which no program below level 5 would end. */
   private boolean mayHaveLinks() {
-    ClusterMap.Policy policy = backup.header().policy();
     return split != null
         ? split.hasLinks()
-        : policy != null && policy.crossPartitionTransactions() && backup.header().groups() > 1;
+        : backup.header().policy() != null && backup.header().groups() > 1;
   }
 
   /** A partition's clock makes the time since the backup its downtime. */

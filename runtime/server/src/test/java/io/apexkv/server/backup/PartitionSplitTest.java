@@ -206,6 +206,15 @@ class PartitionSplitTest {
   }
 
   @Test
+  void aLeaseWithoutANameIsNotDivided() throws Exception {
+    second.add(leased(keyIn(2, "a"), 7, 50_000));
+    second.add(leased(keyIn(6, "b"), 7, 50_000));
+    try (BackupFile backup = save()) {
+      refused("would divide a lease of group 2", () -> plan(backup, GROUPS));
+    }
+  }
+
+  @Test
   void theCountMustBeAMultiple() throws Exception {
     try (BackupFile backup = save()) {
       refused("such as 2.", () -> plan(backup, 1));

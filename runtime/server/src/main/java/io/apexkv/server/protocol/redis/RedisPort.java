@@ -84,10 +84,10 @@ public final class RedisPort {
         || (!has(FeatureGate.SLICES) && !facts().awaitsPolicy());
   }
 
-  /** Whether cross-partition transactions are known to be off. */
+  /** Whether there are several partitions, and transactions across them are known to be off. */
   boolean lacksTransactions() {
     RedisNodeInfo now = facts();
-    return !now.crossPartitionTransactions() && !now.awaitsPolicy();
+    return placement.partitions() > 1 && !now.crossPartitionTransactions() && !now.awaitsPolicy();
   }
 
   /** Whether pipelines keep their order across partitions. Level 4 has no cheap way to do that. */

@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -43,6 +44,16 @@ class RedisCodecTest {
 
   private List<Integer> pending() {
     return client.requests.stream().map(frame -> ClientFrame.command(frame, 0)).toList();
+  }
+
+  @Test
+  void aLongDeletionIsRefusedWholeIfMemoryIsFull() {
+    client.receive("DEL" + " a".repeat(65) + "\r\n");
+    while (!client.requests.isEmpty()) {
+      assertEquals(List.of(ClientCommand.TXN), pending());
+      client.error(ErrorCause.LEADER_MEMORY_FULL.message());
+    }
+    assertTrue(client.replies().endsWith("or use FLUSHDB\r\n"));
   }
 
   @Test
