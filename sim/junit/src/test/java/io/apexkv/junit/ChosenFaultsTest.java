@@ -57,13 +57,14 @@ class ChosenFaultsTest {
   }
 
   @ApexTest(groups = 16, servers = 5)
-  void aTransactionStaysInOneGroup(ApexClient client, SimulatedCluster cluster) {
+  void aTransactionMaySpanGroups(ApexClient client, SimulatedCluster cluster) {
     Transaction spread = new Transaction();
     for (int i = 0; i < 8; i++) {
       client.put("k" + i, "v");
       spread.put("k" + i, "w");
     }
-    assertThrows(FailedException.class, () -> client.transact(spread));
+    assertTrue(client.transact(spread).succeeded());
+    assertEquals("w", client.get("k7").orElseThrow());
     assertTrue(client.transact(new Transaction().put("{k}1", "v").put("{k}2", "v")).succeeded());
     assertTrue(cluster.leader(16) > 0);
   }

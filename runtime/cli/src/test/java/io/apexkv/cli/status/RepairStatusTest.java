@@ -67,8 +67,10 @@ class RepairStatusTest {
 
   private static List<String> remarks(ClusterView view, RepairReport... reports) {
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+    RepairStatus all = survey(reports);
+    view.serving().forEach(told -> all.reports().putIfAbsent(told.node(), INTACT));
     return new StatusRemarks(view, true, "", new Screen(nowhere, nowhere, false, false))
-        .all(StatusReports.of(view, survey(reports)));
+        .all(StatusReports.of(view, all));
   }
 
   @Test

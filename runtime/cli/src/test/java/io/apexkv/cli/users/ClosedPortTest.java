@@ -15,6 +15,7 @@ import io.apexkv.admin.NodeInfo;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.HistoryKeyspace;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceTable;
@@ -263,7 +264,7 @@ class ClosedPortTest {
       while (!new AdminClient(member, address, TIMEOUT)
           .tryInfo()
           .orElse(NodeInfo.UNKNOWN)
-          .is("cluster_level", "4")) {
+          .is("cluster_level", Integer.toString(Compatibility.PROGRAM_LEVEL))) {
         Thread.sleep(50);
       }
       own.history("etcd").create();
