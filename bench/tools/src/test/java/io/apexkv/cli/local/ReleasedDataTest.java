@@ -18,9 +18,9 @@ import io.apexkv.client.Item;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.embedded.ApexNode;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClusterLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,13 +148,16 @@ class ReleasedDataTest {
     }
   }
 
-  /** Group 0's first leader writes both, and the other nodes apply that map a moment later. */
+  /**
+   * Group 0's first leader writes both, and the other nodes apply that map a moment later. A saved
+   * hold keeps the level at 4.
+   */
   private static void requireLevelAndIdentity(String address)
       throws IOException, InterruptedException {
     try (NodeConnection node = NodeDialer.PLAIN.connection(address, TIMEOUT)) {
       Instant end = Instant.now().plus(TIMEOUT);
       ClusterMap map = node.map().map();
-      while (map.level() != Compatibility.PROGRAM_LEVEL || map.incarnation() == 0) {
+      while (map.level() < ClusterLevel.OLDEST || map.incarnation() == 0) {
         assertTrue(Instant.now().isBefore(end), address + " has the map " + map);
         Thread.sleep(100);
         map = node.map().map();
