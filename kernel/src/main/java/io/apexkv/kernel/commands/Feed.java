@@ -19,8 +19,8 @@ final class Feed implements Watch {
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
   private static final int ROWS = PAYLOAD + WatchFrames.HEAD_BYTES;
 
-  /** After so many rounds without a poll, the peer is taken for gone. */
-  private static final int MOST_IDLE_ROUNDS = 10;
+  /** The feed times out after this many rounds without a poll. */
+  private static final int MAX_IDLE_ROUNDS = 10;
 
   private final Slot slot;
   private final WatchCursor cursor;
@@ -68,7 +68,7 @@ final class Feed implements Watch {
     if (hasPoll) {
       answer(0);
     }
-    return ++idleRounds <= MOST_IDLE_ROUNDS;
+    return ++idleRounds <= MAX_IDLE_ROUNDS;
   }
 
   private void answer(int rowsBytes) {

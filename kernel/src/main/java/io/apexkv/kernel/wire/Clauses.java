@@ -23,7 +23,7 @@ public final class Clauses {
   public static final int MOST = 64;
 
   /** Most clauses of a transaction across partitions. */
-  public static final int MOST_ACROSS = 1 << 14;
+  public static final int MAX_SLICED = 1 << 14;
 
   /** The error for a TXN that has more than it may. */
   public static final String TOO_MANY =
@@ -59,9 +59,9 @@ public final class Clauses {
   private int leaseGuard;
   private boolean allowsLinks;
 
-  /** Room for {@link #MOST} clauses, which grows to {@link #MOST_ACROSS}. */
+  /** Room for {@link #MOST} clauses, which grows to {@link #MAX_SLICED}. */
   public Clauses() {
-    this(MOST, MOST_ACROSS);
+    this(MOST, MAX_SLICED);
   }
 
   /** Room for the clauses of a {@link LongTxn}. Such an instance is used only once. */
@@ -122,7 +122,7 @@ public final class Clauses {
     int end = offset + length;
     for (int at = offset; at < end; at = valueOffset(count) + valueLength(count++)) {
       if (count == maxCount) {
-        return maxCount == MOST_ACROSS
+        return maxCount == MAX_SLICED
             ? TOO_MANY
             : "TOO_LARGE: a transaction has at most "
                 + maxCount

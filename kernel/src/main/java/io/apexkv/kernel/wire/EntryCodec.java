@@ -85,7 +85,7 @@ public final class EntryCodec {
   /** A flag of a step of two-phase commit: it names a later slice, or has a wide decision. */
   public static final int SLICED = 32;
 
-  /** The same flag of a LONG_TXN: a value that clauses extend counts once toward its limit. */
+  /** A flag of a LONG_TXN: a value that clauses extend counts once toward its limit. */
   public static final int REUSES_ITEMS = SLICED;
 
   /** A flag of a step of two-phase commit: it may use leases, and lock leased keys. */

@@ -246,7 +246,7 @@ public final class ClientRequest {
     return scanIn(keyspace, 0, scan);
   }
 
-  /** The same, but it fails unless the keyspace has this id. 0 stands for any. */
+  /** A scan that fails unless the quorum keyspace has this id. 0 matches any id. */
   public static ClientRequest scanIn(String keyspace, int id, Scan scan) {
     ByteBuffer frame = keyspaceFrame(keyspace, ClientCommand.SCAN, scan.payloadBytes());
     scan.encode(id, frame.slice(frame.capacity() - scan.payloadBytes(), scan.payloadBytes()));

@@ -129,7 +129,7 @@ public final class Scan {
     return (isBackwards() ? items.descendingMap() : items).values().stream().limit(limit).toList();
   }
 
-  /** The same keys for an atomic scan, whose pages have no order and no limit. */
+  /** This range as an atomic scan, whose pages have no order and no limit. */
   Scan atomic() {
     return new Scan(prefix, from, to, (options & ScanRange.VALUES) | ScanRange.ATOMIC, ALL.limit);
   }

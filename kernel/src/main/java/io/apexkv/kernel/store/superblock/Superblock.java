@@ -242,7 +242,7 @@ public record Superblock(
         .raisedTo(ClusterLevel.OLDEST);
   }
 
-  /** The same for a founder of a cluster that gets the default policy. */
+  /** The first superblock of a founder whose cluster gets the default policy. */
   public static Superblock ofNewCluster(ClusterId cluster, int node, int groups) {
     return formatted(cluster, node, groups).with(NEW_CLUSTER);
   }

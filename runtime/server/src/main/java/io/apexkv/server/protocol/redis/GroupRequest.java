@@ -74,7 +74,7 @@ final class GroupRequest implements Errand {
 
   /** Whether clauses are within the limits of a cross-partition request. */
   static boolean fitsAcross(List<Clause> clauses) {
-    return clauses.size() <= (isRead(clauses) ? ReadStep.MAX_CLAUSES : Clauses.MOST_ACROSS)
+    return clauses.size() <= (isRead(clauses) ? ReadStep.MAX_CLAUSES : Clauses.MAX_SLICED)
         && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
