@@ -25,6 +25,9 @@ public final class HiddenKeys {
   /** Kind: the position at which a Redis SCAN resumes. */
   public static final int CURSOR = 3;
 
+  /** Kind: a counter that lets a pipelined Redis command run only after the previous one. */
+  public static final int CHAIN = 4;
+
   /** Bytes that all hidden keys begin with. */
   public static final int PREFIX_BYTES = 12;
 

@@ -2,6 +2,7 @@ package io.apexkv.server.protocol.redis;
 
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -107,6 +108,11 @@ final class AnswerReader {
     return status() == ResultCodes.OVERFLOW
         ? RedisError.failed("increment or decrement would overflow")
         : RedisWords.notANumber();
+  }
+
+  /** The same for a request with a final answer, which only the longest value bounds. */
+  RedisError pipelinedFailure() {
+    return failure().is(ErrorCause.VALUES_GREW) ? ClausePlan.valueTooLarge() : failure();
   }
 
   private String message() {

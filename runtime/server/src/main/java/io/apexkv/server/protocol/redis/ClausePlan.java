@@ -8,7 +8,9 @@ import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The clauses that one command or one EXEC needs, in any order of sections.
@@ -42,7 +44,7 @@ final class ClausePlan {
     /** Of a GET: whether the value's length suffices. */
     boolean wantsLength;
 
-    /** Of a TTL: whether only the key's presence matters. */
+    /** Of a GET or TTL: whether only the key's presence matters. */
     boolean wantsPresence;
 
     int keyLength() {
@@ -51,6 +53,11 @@ final class ClausePlan {
 
     int valueLength() {
       return value == NO_VALUE ? 0 : values.length(value);
+    }
+
+    private void setValue(byte[] bytes) {
+      values = RedisWords.of(bytes);
+      value = 0;
     }
 
     int bytes() {
@@ -129,9 +136,7 @@ final class ClausePlan {
 
   /** Adds an operation whose value is no word of the command. */
   void then(ClauseKind kind, RedisWords words, int key, long number, byte[] value) {
-    Clause clause = add(Clauses.THEN, kind, words, key, number);
-    clause.values = RedisWords.of(value);
-    clause.value = 0;
+    add(Clauses.THEN, kind, words, key, number).setValue(value);
     operations++;
   }
 
@@ -158,6 +163,11 @@ final class ClausePlan {
   /** Lets everything depend on a key's version; 0 stands for an absent key. */
   void ifVersion(RedisWords words, int key, long version) {
     add(Clauses.IF, version == 0 ? ClauseKind.ABSENT : ClauseKind.VERSION, words, key, version);
+  }
+
+  /** Lets everything depend on a key's value. */
+  void ifValue(RedisWords words, int key, byte[] value) {
+    add(Clauses.IF, ClauseKind.VALUE, words, key, 0).setValue(value);
   }
 
   /** Lets everything depend on whether a key is present. */
@@ -255,6 +265,20 @@ final class ClausePlan {
     return count <= Clauses.MOST && (count == 1 || bytes <= mostBytes);
   }
 
+  /** Whether it copies and returns only values that it has written itself, and these are short. */
+  boolean usesOnlyOwnValues() {
+    Set<ByteBuffer> replaced = new HashSet<>();
+    for (Clause clause : clauses()) {
+      ByteBuffer key = clause.keys.slice(clause.key);
+      if (!clause.kind.keepsValue()) {
+        replaced.add(key);
+      } else if (clause.kind != ClauseKind.TTL && !clause.wantsLength && !replaced.contains(key)) {
+        return false;
+      }
+    }
+    return count * GroupRequest.bytesOf(clauses()) <= MOST_VALUE_BYTES;
+  }
+
   /**
    * Checks keys and values.
    *
@@ -295,7 +319,7 @@ final class ClausePlan {
       for (int section = Clauses.IF; section <= Clauses.ELSE; section++) {
         for (int i = 0; i < count; i++) {
           if (clauses[i].section == section) {
-            frame.put(clauses[i]);
+            frame.put(clauses[i], clauses[i].wantsLength);
           }
         }
       }

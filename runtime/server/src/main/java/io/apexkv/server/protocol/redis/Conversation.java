@@ -84,11 +84,10 @@ final class Conversation {
    * @param copiesValue whether it stores a value that depends on the old one's length
    */
   boolean tryRequest(long group, ReplyForm form, boolean copiesValue) {
-    boolean isOrdered = keyspace == null && port.keepsOrder();
-    if (isOrdered && unplaced > 0 && group != lastGroup) {
+    if (!mayRequest(group)) {
       return false;
     }
-    if (isPipelining && (isOrdered || copiesValue)) {
+    if (isPipelining && (isOrdered() || copiesValue)) {
       port.frame.markPipelined();
     }
     lastGroup = group;
@@ -97,6 +96,15 @@ final class Conversation {
       unplaced = 0;
     }
     return true;
+  }
+
+  /** Whether a request to this group could overtake none to another group. */
+  boolean mayRequest(long group) {
+    return unplaced == 0 || group == lastGroup || !isOrdered();
+  }
+
+  private boolean isOrdered() {
+    return keyspace == null && port.keepsOrder();
   }
 
   /**

@@ -20,13 +20,18 @@ final class CounterErrand implements Errand {
   private final Conversation conversation;
   private final Errand transaction;
 
-  /**
-   * @param begin authorizes the command, and begins its transaction
-   */
-  CounterErrand(Conversation conversation, Supplier<Errand> begin) {
+  CounterErrand(Conversation conversation, Errand transaction) {
     this.conversation = conversation;
+    this.transaction = transaction;
+  }
+
+  /**
+   * @param begin authorizes the command, and begins its transaction or its batch
+   */
+  static Errand begin(Conversation conversation, Supplier<Errand> begin) {
     try {
-      transaction = begin.get();
+      Errand errand = begin.get();
+      return errand instanceof CommandBatch ? errand : new CounterErrand(conversation, errand);
     } catch (RedisError refused) {
       // Without a permission, or in a quorum keyspace, the library's fallback fails too.
       throw refused.isOfRights() || conversation.isInQuorumKeyspace() ? refused : loading(refused);
@@ -49,7 +54,7 @@ final class CounterErrand implements Errand {
     try {
       return transaction.step();
     } catch (RedisError failure) {
-      fail(failure);
+      fail(conversation, failure);
       return false;
     }
   }
@@ -62,11 +67,12 @@ final class CounterErrand implements Errand {
       if (!answer.isError() && answer.isFailure()) {
         throw failure; // no integer, or an overflow: the fallback is meant for these
       }
-      fail(failure);
+      fail(conversation, failure);
     }
   }
 
-  private void fail(RedisError failure) {
+  /** Throws the reply to a failure of the request, or closes the connection. */
+  static void fail(Conversation conversation, RedisError failure) {
     if (!failure.isUnknown()) {
       throw failure.isOfRights() ? failure : loading(failure);
     }

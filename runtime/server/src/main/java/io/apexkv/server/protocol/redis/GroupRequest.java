@@ -87,7 +87,7 @@ final class GroupRequest implements Errand {
     return isRead(clauses) && bytesOf(clauses) <= RequestFrame.MOST_PAYLOAD_BYTES;
   }
 
-  private static long bytesOf(List<Clause> clauses) {
+  static long bytesOf(List<Clause> clauses) {
     long sum = 0;
     for (Clause clause : clauses) {
       sum += clause.bytes();
@@ -126,11 +126,7 @@ final class GroupRequest implements Errand {
       int command = isReadTxn() ? ClientCommand.READ_TXN : ClientCommand.TXN;
       frame.begin(isLongRead ? ClientCommand.LONG_READ : command);
       for (Clause clause : clauses) {
-        if (clause.wantsLength || (isLongRead && clause.wantsPresence)) {
-          frame.putLength(clause);
-        } else {
-          frame.put(clause);
-        }
+        frame.put(clause, clause.wantsLength || (isLongRead && clause.wantsPresence));
       }
     }
     conversation.request();

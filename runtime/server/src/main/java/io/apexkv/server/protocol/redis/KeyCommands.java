@@ -90,7 +90,7 @@ final class KeyCommands {
     for (int key = KEY; key < words.count(); key++) {
       plan.then(kind, words, key);
       plan.get(plan.count() - 1).wantsPresence =
-          kind == ClauseKind.TTL && (form == ReplyForm.COUNT || form == ReplyForm.TYPE);
+          kind != ClauseKind.DEL && (form == ReplyForm.COUNT || form == ReplyForm.TYPE);
     }
     return form;
   }

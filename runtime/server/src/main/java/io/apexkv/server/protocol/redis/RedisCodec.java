@@ -3,7 +3,6 @@ package io.apexkv.server.protocol.redis;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
-import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.protocol.codec.Codec;
 import java.nio.ByteBuffer;
@@ -320,9 +319,7 @@ public final class RedisCodec implements Codec {
     if (errand != null) {
       tell(errand, answer);
     } else if (answer.isFailure()) {
-      // Only the longest value bounds a pipelined request.
-      boolean isTooLong = answer.failure().is(ErrorCause.VALUES_GREW);
-      write(isTooLong ? ClausePlan.valueTooLarge() : answer.failure(), form.isText());
+      write(answer.pipelinedFailure(), form.isText());
     } else {
       form.write(answer, port.out);
     }

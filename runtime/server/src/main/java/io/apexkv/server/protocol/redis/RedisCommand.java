@@ -198,10 +198,6 @@ enum RedisCommand {
     return hasTarget() || this == MSETNX;
   }
 
-  boolean isExpire() {
-    return this == EXPIRE || this == PEXPIRE || this == EXPIREAT || this == PEXPIREAT;
-  }
-
   boolean isDeletion() {
     return this == DEL || this == UNLINK;
   }

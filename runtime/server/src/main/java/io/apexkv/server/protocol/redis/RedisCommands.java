@@ -68,7 +68,7 @@ final class RedisCommands {
    */
   static @Nullable Errand begin(RedisWords words, Conversation talk) {
     if (!talk.multi.isOpen() && CounterErrand.isFor(RedisCommand.of(words), words)) {
-      return new CounterErrand(talk, () -> aboutKeys(allowed(words, talk), words, talk));
+      return CounterErrand.begin(talk, () -> aboutKeys(allowed(words, talk), words, talk));
     }
     RedisCommand command = talk.multi.isOpen() ? queue(words, talk) : allowed(words, talk);
     if (command == null) {
@@ -112,9 +112,11 @@ final class RedisCommands {
     if (talk.isInQuorumKeyspace() && command.maySplit()) {
       return new KeyByKey(talk, command, queued.words());
     }
-    return talk.isPipelining && CommandBatch.mayHave(queued, talk)
-        ? new CommandBatch(talk, queued)
-        : RedisTransaction.of(talk, List.of(queued));
+    Errand batch = CommandBatch.begin(talk, List.of(queued), /* isExec= */ false);
+    return batch != null
+        ? batch
+        : RedisTransaction.of(
+            talk, List.of(queued), /* isExec= */ false, new SpeculativeReads.Known());
   }
 
   private static Errand walk(RedisCommand command, RedisWords words, Conversation talk) {
@@ -167,7 +169,8 @@ final class RedisCommands {
       talk.multi.discard();
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
-    return RedisTransaction.exec(talk);
+    Errand batch = CommandBatch.begin(talk, talk.multi.commands(), /* isExec= */ true);
+    return batch != null ? batch : RedisTransaction.exec(talk);
   }
 
   private static void require(boolean holds, String sentence) {

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.server.protocol.redis.ClausePlan.Clause;
@@ -18,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Runs a Redis EXEC, or commands that may need several requests, with optimistic concurrency
+ * Runs a Redis EXEC, or a command that may need several requests, with optimistic concurrency
  * control. It builds a {@link ClausePlan} for the Raft group of its keys, and plans again if a
  * {@linkplain SpeculativeReads speculative read} was wrong.
  *
@@ -35,8 +36,8 @@ final class RedisTransaction implements Errand {
   /** The retry limit. Each conflict means that another client has made progress on the key. */
   static final int MAX_PLANS = 4096;
 
-  /** The same for a {@link CommandBatch}, whose commands can run one by one instead. */
-  private static final int MAX_BATCH_PLANS = 6;
+  /** Heap for an instance that waits for its answer in a {@link CommandBatch}. */
+  private static final int INSTANCE_BYTES = 1024;
 
   private static final int COMMANDS_PER_STEP = 256;
 
@@ -51,6 +52,7 @@ final class RedisTransaction implements Errand {
   private final List<KeyWatches.Watched> watched;
   private final boolean isExec;
   private final ClausePlan plan;
+  private final SpeculativeReads.Known known;
   private final SpeculativeReads reads;
   private final KeyCommands keyCommands;
   private final ValueCommands valueCommands;
@@ -81,14 +83,16 @@ final class RedisTransaction implements Errand {
       Conversation conversation,
       List<Queued> commands,
       List<KeyWatches.Watched> watched,
-      boolean isExec) {
+      boolean isExec,
+      SpeculativeReads.Known known) {
     this.conversation = conversation;
+    this.known = known;
     this.commands = commands;
     this.watched = watched;
     this.isExec = isExec;
     long nowMillis = conversation.port.wallMillis.getAsLong();
     plan = new ClausePlan(conversation.port.placement);
-    reads = new SpeculativeReads(plan);
+    reads = new SpeculativeReads(plan, known);
     keyCommands = new KeyCommands(plan, () -> nowMillis);
     valueCommands = new ValueCommands(plan, reads, nowMillis);
     scriptCommands = new ScriptCommands(plan, reads);
@@ -102,23 +106,28 @@ final class RedisTransaction implements Errand {
     List<Queued> commands = conversation.multi.commands();
     List<KeyWatches.Watched> watched = conversation.multi.watched();
     conversation.takeOverQueue();
-    return new RedisTransaction(conversation, commands, watched, /* isExec= */ true);
+    return new RedisTransaction(
+        conversation, commands, watched, /* isExec= */ true, new SpeculativeReads.Known());
   }
 
-  /** Commands about keys, outside of MULTI. The errand's memory already counts them. */
-  static Errand of(Conversation conversation, List<Queued> commands) {
-    return new RedisTransaction(conversation, commands, List.of(), /* isExec= */ false);
+  /** One command about keys, or an EXEC without WATCH. The errand's memory already counts it. */
+  static RedisTransaction of(
+      Conversation conversation,
+      List<Queued> commands,
+      boolean isExec,
+      SpeculativeReads.Known known) {
+    return new RedisTransaction(conversation, commands, List.of(), isExec, known);
   }
 
   private void beginPlan() {
-    if (++plans > (isExec || isAlone() ? MAX_PLANS : MAX_BATCH_PLANS)) {
+    if (++plans > MAX_PLANS) {
       throw RedisError.failed("BUSY: others change these keys too fast; try again");
     }
     conversation.releaseErrandTo(heldBytes);
     parts.clear();
     requests.clear();
     countedClauses = 0;
-    if (!isAlone() || readsFirst(commands.getFirst())) {
+    if (isExec || readsFirst(commands.getFirst())) {
       reads.beginPlan();
     } else {
       plan.beginAlone();
@@ -131,14 +140,72 @@ final class RedisTransaction implements Errand {
     }
   }
 
-  private boolean isAlone() {
-    return !isExec && commands.size() == 1;
-  }
-
   private static boolean readsFirst(Queued queued) {
     return queued.command().isScript()
-        ? !KnownScript.require(queued.command(), queued.words()).isCounter()
+        ? ScriptCommands.readsFirst(
+            KnownScript.require(queued.command(), queued.words()), queued.words())
         : ValueCommands.has(queued.command());
+  }
+
+  /**
+   * Plans all commands for a {@link CommandBatch}, which then takes the place of {@link #step}.
+   *
+   * @param guesses whether to plan again, with all conditions as speculative reads
+   * @return whether they make a short request, with space for the two clauses of a chain
+   */
+  boolean planAtOnce(boolean guesses) {
+    if (guesses) {
+      parts.clear();
+      reads.beginPlan();
+    }
+    commands.forEach(each -> parts.add(add(each)));
+    return plan.count() > 0
+        && plan.count() <= Clauses.MOST - (guesses ? 2 : 0)
+        && GroupRequest.bytesOf(plan.clauses()) <= ClausePlan.MOST_VALUE_BYTES;
+  }
+
+  /** Whether the plan guesses nothing, and no stored value can make its request fail. */
+  boolean isFinal() {
+    return !reads.hasAssumptions()
+        && plan.isOneRequest()
+        && (commands.size() > 1 || commands.getFirst().command() == RedisCommand.MGET
+            ? plan.usesOnlyOwnValues()
+            : !plan.copiesValue() || conversation.port.has(FeatureGate.PIPELINES));
+  }
+
+  ClausePlan plan() {
+    return plan;
+  }
+
+  List<RedisWords> unwatched() {
+    return reads.unwatched();
+  }
+
+  /** Sends the plan to a group that the connection {@linkplain Conversation#mayRequest may ask}. */
+  void sendAtOnce(long group, boolean predicts) {
+    plan.build(conversation.port.frame);
+    if (plan.get(0).wantsLength || plan.get(0).wantsPresence) {
+      conversation.port.frame.omitValue();
+    }
+    boolean copiesValue = plan.copiesValue() && conversation.port.has(FeatureGate.PIPELINES);
+    if (predicts) {
+      reads.predict();
+    }
+    conversation.hold(INSTANCE_BYTES + (long) plan.count() * CLAUSE_BYTES + reads.takeHeapBytes());
+    conversation.tryRequest(group, ReplyForm.OK, copiesValue);
+  }
+
+  /** Reads the else branch of that request. */
+  void learn(AnswerReader answer) {
+    reads.learn(plan.clauses(), answer);
+  }
+
+  /** Writes the reply for any other answer to that request, or throws it. */
+  void replyTo(AnswerReader answer) {
+    if (answer.isFailure()) {
+      throw isExec && !answer.isError() ? aborted(answer.failure()) : answer.pipelinedFailure();
+    }
+    write(answer);
   }
 
   @Override
@@ -256,11 +323,7 @@ final class RedisTransaction implements Errand {
 
   private void addRequest(long group, List<Clause> clauses) {
     clauses.sort(Comparator.comparingInt(clause -> clause.section));
-    boolean isBatch = !isExec && !isAlone();
-    requests.add(new GroupRequest(conversation, group, clauses, isBatch || maySplit()));
-    if (isBatch && requests.getLast().isLong()) {
-      throw RedisError.failed("TOO_LARGE: a batch must not block its partition");
-    }
+    requests.add(new GroupRequest(conversation, group, clauses, maySplit()));
   }
 
   private boolean mayDivide() {
@@ -275,7 +338,7 @@ final class RedisTransaction implements Errand {
   }
 
   private boolean maySplit() {
-    if (!isAlone()) {
+    if (isExec) {
       return false;
     }
     RedisCommand command = commands.getFirst().command();
@@ -308,7 +371,7 @@ final class RedisTransaction implements Errand {
       if (watches.watched().stream().anyMatch(KeyWatches.Watched::lacksSpace)) {
         throw RedisError.failed("BUSY: memory or disk is full; delete some keys, and try again");
       }
-      watches.watched().forEach(reads::watched);
+      watches.watched().forEach(known::watched);
       watching = null;
       beginPlan();
     }
@@ -365,7 +428,7 @@ final class RedisTransaction implements Errand {
             || failure.line().startsWith(RedisError.CROSSSLOT)
             || (isLong && lacksSpace);
     if (keyByKey != null || !maySplit() || !doesNotFit) {
-      boolean deletes = isAlone() && commands.getFirst().command().isDeletion();
+      boolean deletes = !isExec && commands.getFirst().command().isDeletion();
       throw deletes && failure.isOutOfSpace() && plan.count() > 1
           ? RedisError.failed(
               failure.sentence() + "; delete at most 64 keys of one partition, or use FLUSHDB")
@@ -395,9 +458,11 @@ final class RedisTransaction implements Errand {
       conversation.port.onSplit.run();
     }
     hasReplied = true;
+    write(AnswerReader.ofResults(done.size() == 1 ? done.values().iterator().next() : merged()));
+  }
+
+  private void write(AnswerReader results) {
     RespWriter out = conversation.port.out;
-    AnswerReader results =
-        AnswerReader.ofResults(done.size() == 1 ? done.values().iterator().next() : merged());
     if (isExec) {
       out.array(commands.size());
     }

@@ -117,12 +117,8 @@ final class RequestFrame {
     end += length;
   }
 
-  void put(ClausePlan.Clause clause) {
-    end = clause.put(buffer, end);
-  }
-
-  void putLength(ClausePlan.Clause clause) {
-    end = clause.putLength(buffer, end);
+  void put(ClausePlan.Clause clause, boolean asLength) {
+    end = asLength ? clause.putLength(buffer, end) : clause.put(buffer, end);
   }
 
   /** Makes the whole request the operation of an IN_KEYSPACE. */

@@ -40,12 +40,27 @@ final class ScriptCommands {
     }
   }
 
+  /** Whether a script needs a plan with speculative reads, also if it runs alone. */
+  static boolean readsFirst(KnownScript script, RedisWords words) {
+    return switch (script) {
+      case INCREMENT, INCREMENT_IF_PRESENT, RELEASE -> false;
+      case REACQUIRE, REACQUIRE_OR_DELETE -> !words.text(MILLIS, 13).matches("[1-9][0-9]{0,11}");
+      case EXTEND, EXTEND_OR_DELETE, ADD_TIME_OR_DELETE -> true;
+    };
+  }
+
   /**
-   * Adds a script's clauses to the plan. A lock's script needs a plan with speculative reads.
+   * Adds a script's clauses to the plan.
    *
    * @throws RedisError with its reply; then no operation was added
    */
   RedisReply add(KnownScript script, RedisWords words) {
+    if (!script.isCounter() && plan.isAlone()) {
+      plan.ifValue(words, KEY, words.bytes(TOKEN));
+      expire(
+          words, script == KnownScript.RELEASE ? 0 : words.number(MILLIS), /* mayDelete= */ true);
+      return ReplyForm.ONE_IF_RAN;
+    }
     if (!script.isCounter() && !Arrays.equals(reads.value(words, KEY), words.bytes(TOKEN))) {
       return RedisReply.integer(0);
     }

@@ -31,6 +31,9 @@ final class SpeculativeReads {
   /** A TTL sentinel: no operation has changed the stored TTL. */
   private static final long STORED = -1;
 
+  /** In the place of a version: a request in flight writes the key, so compare its value. */
+  private static final long PREDICTED = -1;
+
   /** The heap overhead per key, with a margin. */
   private static final int KEY_HEAP_BYTES = 256;
 
@@ -41,6 +44,31 @@ final class SpeculativeReads {
 
     byte @Nullable [] value;
     KeyWatches.@Nullable Watched watched;
+  }
+
+  /** What the plans of an errand share: observed states, and those that earlier plans leave. */
+  static final class Known {
+    private final Map<ByteBuffer, Seen> observed = new HashMap<>();
+    private final Map<ByteBuffer, Seen> predicted = new HashMap<>();
+
+    private Seen observed(RedisWords words, int key) {
+      return observed.computeIfAbsent(words.slice(key), each -> new Seen());
+    }
+
+    private Seen expected(RedisWords words, int key) {
+      return predicted.getOrDefault(words.slice(key), observed(words, key));
+    }
+
+    void watched(KeyWatches.Watched watched) {
+      observed(watched.key(), 0).watched = watched;
+    }
+
+    void forget(boolean onlyPredictions) {
+      predicted.clear();
+      if (!onlyPredictions) {
+        observed.clear();
+      }
+    }
   }
 
   /** A key after the clauses so far. */
@@ -65,7 +93,7 @@ final class SpeculativeReads {
   private record Assumption(Topic topic, Seen seen, long version) {}
 
   private final ClausePlan plan;
-  private final Map<ByteBuffer, Seen> seenKeys = new HashMap<>();
+  private final Known known;
 
   // The state of the current plan.
   private final Map<ByteBuffer, State> states = new HashMap<>();
@@ -74,8 +102,9 @@ final class SpeculativeReads {
   private int notedClauses;
   private long heapBytes;
 
-  SpeculativeReads(ClausePlan plan) {
+  SpeculativeReads(ClausePlan plan, Known known) {
     this.plan = plan;
+    this.known = known;
   }
 
   /** Restarts the plan, keeping the observed states. */
@@ -90,10 +119,10 @@ final class SpeculativeReads {
   boolean isPresent(RedisWords words, int key) {
     State state = stateOf(words, key);
     if (state.isPresent == null) {
-      Seen seen = seen(words, key);
-      state.isPresent = seen.version != 0;
-      plan.ifPresent(words, key, seen.version != 0);
-      Assumption assumption = new Assumption(Topic.PRESENCE, seen, seen.version);
+      long version = known.expected(words, key).version;
+      state.isPresent = version != 0;
+      plan.ifPresent(words, key, version != 0);
+      Assumption assumption = new Assumption(Topic.PRESENCE, known.observed(words, key), version);
       assumptions.put(plan.otherwise(ClauseKind.TTL, words, key), assumption);
     }
     return state.isPresent;
@@ -121,14 +150,10 @@ final class SpeculativeReads {
   }
 
   private State state(RedisWords words, int key) {
-    int known = states.size();
+    int before = states.size();
     State state = states.computeIfAbsent(words.slice(key), each -> new State());
-    heapBytes += (long) (states.size() - known) * KEY_HEAP_BYTES;
+    heapBytes += (long) (states.size() - before) * KEY_HEAP_BYTES;
     return state;
-  }
-
-  private Seen seen(RedisWords words, int key) {
-    return seenKeys.computeIfAbsent(words.slice(key), each -> new Seen());
   }
 
   private static void note(Clause clause, State state) {
@@ -204,11 +229,15 @@ final class SpeculativeReads {
 
   private @Nullable ByteArrayOutputStream valueOf(State state, RedisWords words, int key) {
     if (!state.hasValue) {
-      Seen seen = seen(words, key);
+      Seen seen = known.expected(words, key);
       long version = seen.value == null ? 0 : seen.version;
-      plan.ifVersion(words, key, version);
-      assumptions.put(
-          plan.otherwise(ClauseKind.GET, words, key), new Assumption(Topic.VALUE, seen, version));
+      if (seen.value != null && version == PREDICTED) {
+        plan.ifValue(words, key, seen.value);
+      } else {
+        plan.ifVersion(words, key, version);
+      }
+      Assumption assumption = new Assumption(Topic.VALUE, known.observed(words, key), version);
+      assumptions.put(plan.otherwise(ClauseKind.GET, words, key), assumption);
       setValue(state, seen.value);
       state.millis = seen.value == null ? NO_EXPIRY : STORED;
     }
@@ -220,7 +249,7 @@ final class SpeculativeReads {
     if (state.millis != STORED) {
       return state.millis;
     }
-    Seen seen = seen(words, key);
+    Seen seen = known.expected(words, key);
     KeyWatches.Watched watched = seen.watched;
     if (watched == null) {
       unwatched.add(RedisWords.of(words.bytes(key)));
@@ -238,8 +267,20 @@ final class SpeculativeReads {
     return List.copyOf(unwatched);
   }
 
-  void watched(KeyWatches.Watched watched) {
-    seen(watched.key(), 0).watched = watched;
+  boolean hasAssumptions() {
+    return !assumptions.isEmpty();
+  }
+
+  /** Lets later plans expect the states that this one leaves. Call it once its request is built. */
+  void predict() {
+    for (Clause clause : List.copyOf(plan.clauses())) {
+      if (clause.kind.writes()) {
+        Seen after = new Seen();
+        after.version = isPresent(clause.keys, clause.key) ? PREDICTED : 0;
+        after.value = value(clause.keys, clause.key);
+        known.predicted.put(clause.keys.slice(clause.key), after);
+      }
+    }
   }
 
   /** Accounts for the memory of a value that a command has computed. */

@@ -32,18 +32,6 @@ class PipelineClusterTest {
     nodes = new RedisNodes(folder, 3, 4);
   }
 
-  private static List<String> pipeline(RedisSocket client, List<String> commands)
-      throws IOException {
-    StringBuilder bytes = new StringBuilder();
-    commands.forEach(command -> bytes.append(RedisSocket.array(command.split(" "))));
-    client.send(bytes.toString());
-    List<String> replies = new ArrayList<>();
-    for (int i = 0; i < commands.size(); i++) {
-      replies.add(client.reply());
-    }
-    return replies;
-  }
-
   /** Write n sets a random key to n. Who has seen it must see all earlier writes. */
   @Test
   void aPipelinedReaderSeesAPrefixOfAPipelinedWriter() throws Exception {
@@ -55,7 +43,7 @@ class PipelineClusterTest {
       int newest = 0;
       while (!writer.isDone()) {
         List<Integer> keys = random.ints(30, 0, KEYS).boxed().toList();
-        List<String> replies = pipeline(reader, keys.stream().map(key -> "GET o" + key).toList());
+        List<String> replies = reader.pipeline(keys.stream().map(key -> "GET o" + key).toList());
         for (int i = 0; i < keys.size(); i++) {
           String reply = replies.get(i);
           int seen = reply.equals("$-1") ? 0 : Integer.parseInt(reply.replace("\"", ""));
@@ -77,7 +65,7 @@ class PipelineClusterTest {
         for (int write = first; write < first + 30; write++) {
           commands.add("SET o" + keyOf[write] + " " + write);
         }
-        pipeline(client, commands).forEach(reply -> assertEquals("+OK", reply));
+        client.pipeline(commands).forEach(reply -> assertEquals("+OK", reply));
       }
     }
     return null;
@@ -89,8 +77,7 @@ class PipelineClusterTest {
         Watch watch = client.watch("{b}n");
         RedisSocket redis = nodes.connect(2)) {
       List<String> replies =
-          pipeline(
-              redis,
+          redis.pipeline(
               List.of(
                   "SETRANGE {b}text 0 x",
                   "INCRBYFLOAT {b}n 1.5",
@@ -113,8 +100,7 @@ class PipelineClusterTest {
     String almost = "v".repeat(ClausePlan.MOST_VALUE_BYTES - 1);
     try (RedisSocket redis = nodes.connect(2)) {
       List<String> replies =
-          pipeline(
-              redis,
+          redis.pipeline(
               List.of(
                   "SET long " + almost,
                   "APPEND long x",

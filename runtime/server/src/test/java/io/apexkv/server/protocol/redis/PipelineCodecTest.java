@@ -68,19 +68,47 @@ class PipelineCodecTest {
   }
 
   @Test
-  void commandsThatReadFirstShareATransaction() {
+  void aChainIsNotRepeatedAfterAnUnknownOutcome() {
     client.receive(array("INCRBYFLOAT", "{a}1", "1") + array("SETRANGE", "{a}2", "0", "x"));
+    assertEquals(List.of(ClientCommand.TXN, ClientCommand.TXN), pending());
+    client.error("UNKNOWN: lost");
     client.error("UNKNOWN: lost");
     assertEquals("-UNKNOWN lost\r\n".repeat(2), client.replies());
     assertEquals(List.of(), pending());
   }
 
   @Test
-  void aBatchWithoutALeaderFailsAsAWhole() {
+  void aChainWithoutALeaderIsNotRepeated() {
     client.receive(array("INCRBYFLOAT", "{a}1", "1") + array("SET", "{a}2", "x"));
+    client.error("NO_LEADER: none");
     client.error("NO_LEADER: none");
     assertEquals("-ERR NO_LEADER: none\r\n".repeat(2), client.replies());
     assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void anExecWaitsForTheReceiptOfAnotherPartitionAndFailsAlone() {
+    client.receive(exec("a") + exec("b"));
+    assertEquals(List.of(ClientCommand.PUT), pending());
+    client.receipt(0);
+    client.error("NO_LEADER: none");
+    client.answer(ClientAnswer.OK);
+    assertEquals(
+        "+OK\r\n+QUEUED\r\n-ERR NO_LEADER: none\r\n+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n",
+        client.replies());
+  }
+
+  private static String exec(String key) {
+    return array("MULTI") + array("SET", key, "1") + array("EXEC");
+  }
+
+  @Test
+  void aCounterScriptInABatchFailsWithAConnectionError() {
+    client.receive(array("EVALSHA", KnownScript.INCREMENT.digest, "1", "a", "1").repeat(2));
+    client.error("BUSY: full");
+    client.error("UNKNOWN: lost");
+    assertEquals("-LOADING BUSY: full\r\n", client.replies());
+    assertEquals("the outcome of its increment is unknown: lost", client.ending);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.server.disk.DiskCounters;
 import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
@@ -56,6 +57,11 @@ final class RedisNodes implements AutoCloseable {
 
   int port(int node) {
     return ports.get(node - 1);
+  }
+
+  long diskSyncs(int node) {
+    DiskCounters counters = nodes.get(node - 1).node.diskCounters();
+    return counters.durableWrites() + counters.syncs();
   }
 
   RedisSocket connect(int node) throws IOException {

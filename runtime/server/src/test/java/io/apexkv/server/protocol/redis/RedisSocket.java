@@ -47,6 +47,18 @@ public final class RedisSocket implements AutoCloseable {
     return reply();
   }
 
+  /** Sends such commands at once, and reads their replies. */
+  List<String> pipeline(List<String> commands) throws IOException {
+    StringBuilder bytes = new StringBuilder();
+    commands.forEach(command -> bytes.append(array(command.split(" "))));
+    send(bytes.toString());
+    List<String> replies = new ArrayList<>();
+    for (int i = 0; i < commands.size(); i++) {
+      replies.add(reply());
+    }
+    return replies;
+  }
+
   /** Sends all commands at once. Each line is {@code command => beginning of the reply}. */
   void assertPipeline(String script) throws IOException {
     send(script.replaceAll(" => .*", "\r"));
