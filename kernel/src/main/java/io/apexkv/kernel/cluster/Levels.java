@@ -4,6 +4,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -144,9 +145,13 @@ public final class Levels implements PeerReceiver {
             + ". Start this server with the version of ApexKV that the others run";
   }
 
-  /** The level that the cluster shall have: that of its map, or a higher one if all allow it. */
-  int due(ClusterMap map) {
-    int reached = Math.max(map.level(), ClusterLevel.OLDEST);
+  /**
+   * The level that the cluster shall have: that of its map, or a higher one if all allow it.
+   *
+   * @param directoryLevel exceeds the map's during a replay, and after a restore above a held level
+   */
+  int due(ClusterMap map, int directoryLevel) {
+    int reached = Math.max(Math.max(map.level(), directoryLevel), ClusterLevel.OLDEST);
     long lowest = offered;
     for (int i = 0; i < map.servers().size() && lowest > reached; i++) {
       ServerRow server = map.servers().get(i);
@@ -154,6 +159,7 @@ public final class Levels implements PeerReceiver {
         lowest = Math.min(lowest, allowedBy(server.id(), map));
       }
     }
+    Check.that(lowest <= offered, "the level rises no higher than this node offers", lowest);
     return (int) Math.max(reached, lowest);
   }
 

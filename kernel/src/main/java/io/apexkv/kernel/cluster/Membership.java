@@ -13,7 +13,6 @@ import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.replica.UserService;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
-import io.apexkv.kernel.wire.ClusterLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -68,7 +67,6 @@ public final class Membership {
 
   /** Gossip begins. */
   public void recovered(long nowNanos, long bootCounter) {
-    maps.directoryIsAt(wal.notes().level());
     hurryFirstMap(nowNanos);
     users.fence().restore(wal.notes().fenceIndex());
     users.recovered(
@@ -113,14 +111,9 @@ public final class Membership {
     // before a later commit index is saved
     wal.notes().restrictsAccess(users.isAccessRestricted(), users.accessIndex());
     wal.notes().opensAccess(users.isAccessOpen());
-    // A restore may begin above a held level.
-    int floor = Math.max(ClusterLevel.OLDEST, wal.notes().level());
-    int level = Math.max(levels.due(maps.map()), floor);
+    int level = levels.due(maps.map(), wal.notes().level());
+    maps.expectLevel(level, levels.offered());
     if (level > maps.map().level() || maps.map().incarnation() == 0) {
-      Check.that(
-          level <= Math.max(levels.offered(), Math.max(maps.map().level(), floor)),
-          "the level rises no higher than this node offers",
-          level);
       keeper.raiseLevel(level);
     }
     if (maps.version() != version) {
@@ -172,7 +165,6 @@ public final class Membership {
   }
 
   private void changed() {
-
     map = maps.map();
     version = maps.version();
     isSettled = map.isSettled();

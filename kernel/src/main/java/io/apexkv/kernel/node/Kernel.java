@@ -48,6 +48,7 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Opinion;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,6 +217,7 @@ public final class Kernel implements Inputs {
   @Override
   public void missed(long nowNanos, long missedNanos) {
     groups.missed(nowNanos, missedNanos);
+    replicas.maps.missed(missedNanos);
     storage.diskWatch.missed(missedNanos);
   }
 
@@ -439,6 +441,11 @@ public final class Kernel implements Inputs {
   /** Whether this node has a reason to expect a newer map. */
   public boolean mapMayBeOutdated() {
     return replicas.maps.mayBeOutdated();
+  }
+
+  /** The error for a request that needs a feature; null if the cluster is known to have it. */
+  public @Nullable String refusal(FeatureGate gate) {
+    return replicas.maps.refusal(gate);
   }
 
   /** This node's user table, and whether it is current. */

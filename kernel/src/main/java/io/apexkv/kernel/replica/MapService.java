@@ -69,8 +69,11 @@ public final class MapService {
   /** The version of a map that this node has also after a crash, without any other server. */
   private long keptVersion;
 
-  /** The level of this node's directory, which it knows before it has replayed the map. */
-  private int directoryLevel;
+  private int dueLevel;
+  private int offeredLevel;
+
+  /** Until then, a newer map may wait among the input that came during a stall. */
+  private long catchUpEndNanos = Long.MIN_VALUE;
 
   /** Whether the last map has a newer format. Building on an earlier map would reuse ids. */
   private boolean isUnreadable;
@@ -126,28 +129,45 @@ public final class MapService {
     keptVersion = keptNow;
   }
 
-  /** Takes the level of the node's superblock. */
-  public void directoryIsAt(int level) {
-    directoryLevel = level;
+  /** Takes the level that the cluster is about to have, and the highest that this node allows. */
+  public void expectLevel(int due, int offered) {
+    dueLevel = due;
+    offeredLevel = offered;
+  }
+
+  /** See {@link io.apexkv.kernel.Inputs#missed}. */
+  public void missed(long missedNanos) {
+    long waitNanos = Math.min(missedNanos, config.timing().electionTimeoutNanos());
+    catchUpEndNanos = Math.max(catchUpEndNanos, clock.nowNanos() + waitNanos);
   }
 
   /** Whether the cluster's level is known to have a feature. */
   public boolean allows(FeatureGate gate) {
-    return map.allows(gate) || gate.isOpenAt(directoryLevel);
+    return map.allows(gate);
   }
 
   /**
-   * The error for a request that needs a feature; null if the cluster has it. A new cluster gets
-   * its level with its first map, so the request is repeated until then. A map that {@link
-   * #isBehind} decides too, because without a quorum it stays so.
+   * The error for a request that needs a feature; null if the cluster has it. After the gate's own
+   * refusal, callers settle for weaker guarantees. So a node that may have missed the first map or
+   * a rise lets them retry instead. No rise happens without this node's offer.
    */
   public @Nullable String refusal(FeatureGate gate) {
     if (allows(gate)) {
       return null;
     }
-    return map.incarnation() == 0 || isLoading()
+    boolean mayHaveRisen = gate.isOpenAt(dueLevel) || (gate.isOpenAt(offeredLevel) && mayLag());
+    return map.incarnation() == 0 || isLoading() || mayHaveRisen
         ? ErrorCause.MAP_LOADING.message()
         : gate.refusal();
+  }
+
+  private boolean mayLag() {
+    GroupService group = group();
+    return group == null
+        || group.raft().leaderNode() == 0
+        || !group.raft().hasCaughtUp()
+        || isBehind()
+        || clock.nowNanos() < catchUpEndNanos;
   }
 
   /** Whether the map is new enough to include this server. */

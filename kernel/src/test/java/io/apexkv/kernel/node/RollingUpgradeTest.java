@@ -1,6 +1,7 @@
 package io.apexkv.kernel.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,9 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.PeerFrame;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +73,59 @@ final class RollingUpgradeTest {
     cluster.run(2_000);
     assertEquals(Compatibility.PROGRAM_LEVEL, cluster.server(1).kernel.map().level());
     assertEquals(Compatibility.PROGRAM_LEVEL, StrangerTest.superblock(cluster.server(1)).level());
+  }
+
+  private String countAll(int node) {
+    MiniClient client = MiniClient.ordered(cluster, cluster.server(node), 9);
+    return client.ask(ClientCommand.COUNT_ALL, new Payload());
+  }
+
+  /** Upgrades nodes 1 and 2, and returns one that does not lead group 0. */
+  private MiniServer upgradeTwo() {
+    start(1, NEXT);
+    start(2, NEXT);
+    cluster.electAll();
+    MiniServer follower = cluster.server(cluster.elect(0).node == 1 ? 2 : 1);
+    assertEquals(FeatureGate.SPAN_READS.refusal(), countAll(follower.node));
+    return follower;
+  }
+
+  @Test
+  void aNodeThatHasMissedTheRiseDoesNotReportTheOldLevel() {
+    MiniServer lagging = upgradeTwo();
+    cluster.fate =
+        (_, receiver, frame) ->
+            receiver == lagging.node && PeerFrame.kind(frame, 0) == PeerFrame.APPEND ? 0 : 1;
+    start(3, NEXT);
+    cluster.await(() -> cluster.server(3).kernel.map().level() == NEXT, "the rise");
+    assertEquals(THIS, lagging.kernel.map().level());
+    assertEquals(ErrorCause.MAP_LOADING.message(), countAll(lagging.node));
+  }
+
+  @Test
+  void aNodeThatMayHaveMissedTheRiseDoesNotReportTheOldLevel() {
+    MiniServer follower = upgradeTwo();
+    follower.kernel.missed(cluster.now, 100 * MiniCluster.MILLI);
+    assertEquals(ErrorCause.MAP_LOADING.message(), countAll(follower.node));
+    cluster.run(100);
+    assertEquals(FeatureGate.SPAN_READS.refusal(), countAll(follower.node));
+
+    cluster.isolate(follower);
+    cluster.run(1_000);
+    assertEquals(ErrorCause.MAP_LOADING.message(), countAll(follower.node));
+  }
+
+  @Test
+  void noNodeOfANewClusterReportsTheOldLevel() {
+    cluster = new MiniCluster(3, 2);
+    for (int millis = 0; millis < 1_000; millis++) {
+      for (MiniServer server : cluster.servers) {
+        String refusal = server.kernel.refusal(FeatureGate.PIPELINES);
+        assertFalse(ErrorCause.LEVEL_TOO_LOW.matches(refusal), refusal);
+      }
+      cluster.step();
+    }
+    assertLevel(Compatibility.PROGRAM_LEVEL);
   }
 
   @Test

@@ -260,6 +260,7 @@ public final class Node {
     protocols.serveRedis(
         settings.redisAtomicity(),
         new RedisInfoSupplier(settings, bounds, core, meters, logins, clock),
+        core::refusal,
         new AdminService(settings, files, meters));
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered = new MeteredInputs(kernel, meters, setup.memory()::takenBytes);

@@ -2,6 +2,7 @@ package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.server.protocol.codec.Codec;
 import io.apexkv.server.protocol.redis.NodeAdmin;
@@ -11,6 +12,7 @@ import io.apexkv.server.protocol.redis.RedisNodeInfo;
 import io.apexkv.server.protocol.redis.RedisPort;
 import io.apexkv.server.tls.ServerTls;
 import java.util.HexFormat;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -23,6 +25,7 @@ public final class Protocols {
 
   private RedisAtomicity atomicity = RedisAtomicity.WHOLE;
   private Supplier<RedisNodeInfo> facts = () -> RedisNodeInfo.NONE;
+  private Function<FeatureGate, @Nullable String> refusals = _ -> null;
   private @Nullable NodeAdmin admin;
   private Runnable onRedisSplit = () -> {};
 
@@ -41,7 +44,11 @@ public final class Protocols {
 
   /** Tells the Redis port its setting and its node, before the first connection. */
   public void serveRedis(
-      RedisAtomicity itsAtomicity, Supplier<RedisNodeInfo> itsFacts, NodeAdmin itsAdmin) {
+      RedisAtomicity itsAtomicity,
+      Supplier<RedisNodeInfo> itsFacts,
+      Function<FeatureGate, @Nullable String> itsRefusals,
+      NodeAdmin itsAdmin) {
+    refusals = itsRefusals;
     admin = itsAdmin;
     atomicity = itsAtomicity;
     facts = itsFacts;
@@ -68,6 +75,7 @@ public final class Protocols {
     if (redis == null) {
       redis = new RedisPort(placement, wallMillis, atomicity, facts);
       redis.setAdmin(admin);
+      redis.setRefusals(refusals);
       redis.onSplit(onRedisSplit);
     }
     return new RedisCodec(redis);

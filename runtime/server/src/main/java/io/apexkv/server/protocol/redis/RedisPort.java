@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -41,9 +42,7 @@ public final class RedisPort {
   private final Supplier<RedisNodeInfo> facts;
   private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
   private long lastId;
-  private int level;
-  private boolean isHeld;
-  private long checkedMillis = Long.MIN_VALUE;
+  private Function<FeatureGate, @Nullable String> refusals = _ -> null;
 
   public RedisPort(
       Placement placement,
@@ -63,6 +62,11 @@ public final class RedisPort {
     admin = newAdmin;
   }
 
+  /** Sets the source of {@link io.apexkv.kernel.node.Kernel#refusal}. */
+  public void setRefusals(Function<FeatureGate, @Nullable String> source) {
+    refusals = source;
+  }
+
   /** Sets the listener for commands that lose their atomicity. */
   public void onSplit(Runnable listener) {
     onSplit = listener;
@@ -72,16 +76,19 @@ public final class RedisPort {
     return facts.get();
   }
 
-  /** Whether the cluster is known to have a feature. A level never falls, and facts are costly. */
+  /** Whether the cluster is known to have a feature. */
   boolean has(FeatureGate gate) {
-    level = gate.isOpenAt(level) ? level : facts().level();
-    return gate.isOpenAt(level);
+    return refusals.apply(gate) == null;
+  }
+
+  /** Whether the cluster is known to lack a feature. A node that lags knows neither. */
+  private boolean lacks(FeatureGate gate) {
+    return gate.refusal().equals(refusals.apply(gate));
   }
 
   /** Whether a command may go key by key: on request, or in a cluster that is held at level 4. */
   boolean maySplit() {
-    return atomicity == RedisAtomicity.PARTITION
-        || (!has(FeatureGate.SLICES) && !facts().awaitsPolicy());
+    return atomicity == RedisAtomicity.PARTITION || lacks(FeatureGate.SLICES);
   }
 
   /** Whether there are several partitions, and transactions across them are known to be off. */
@@ -92,12 +99,7 @@ public final class RedisPort {
 
   /** Whether pipelines keep their order across partitions. Level 4 has no cheap way to do that. */
   boolean keepsOrder() {
-    boolean hasReceipts = FeatureGate.PIPELINES.isOpenAt(level);
-    if (!hasReceipts && checkedMillis != wallMillis.getAsLong()) {
-      checkedMillis = wallMillis.getAsLong();
-      isHeld = !has(FeatureGate.PIPELINES) && !facts().awaitsPolicy();
-    }
-    return atomicity == RedisAtomicity.WHOLE && (hasReceipts || !isHeld);
+    return atomicity == RedisAtomicity.WHOLE && !lacks(FeatureGate.PIPELINES);
   }
 
   /** The names of a group's hidden keys. */

@@ -27,10 +27,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrossPartitionCodecTest {
 
   private static final byte[] BOTH_ABSENT = {ResultCodes.THEN_RAN, 0, 0};
+  private static final String LOADING = ErrorCause.MAP_LOADING.message();
   private static final List<Integer> ONE_TXN = List.of(ClientCommand.TXN);
   private static final List<Integer> ONE_LONG_READ = List.of(ClientCommand.LONG_READ);
 
   private boolean isEnabled = true;
+  private boolean mayLag;
   private boolean awaitsPolicy;
   private int level = Compatibility.PROGRAM_LEVEL;
   private long millis;
@@ -44,6 +46,7 @@ class CrossPartitionCodecTest {
 
   private RedisPort newPort(RedisAtomicity atomicity) {
     RedisPort created = new RedisPort(Placement.dealt(4), () -> millis, atomicity, this::info);
+    created.setRefusals(gate -> gate.isOpenAt(level) ? null : mayLag ? LOADING : gate.refusal());
     created.onSplit(() -> splits++);
     return created;
   }
@@ -237,7 +240,6 @@ class CrossPartitionCodecTest {
     assertEquals(List.of(ClientCommand.PUT, ClientCommand.PUT), pending());
 
     level = Compatibility.PROGRAM_LEVEL;
-    millis++;
     client.receive("SET a 2\r\n");
     assertEquals(2, pending().size());
   }
@@ -259,6 +261,18 @@ class CrossPartitionCodecTest {
     assertEquals(2, namedKeys().size());
     client.error(error);
     assertEquals(1, namedKeys().size());
+  }
+
+  @Test
+  void aNodeThatMayLagNeitherSplitsNorReorders() {
+    level = ClusterLevel.OLDEST;
+    mayLag = true;
+    client.receive("DEL a b\r\n");
+    client.error("TOO_LARGE: split it");
+    assertEquals(0, splits);
+    assertEquals(List.of(), pending());
+    client.receive("SET a 1\r\nSET b 1\r\n");
+    assertEquals(1, pending().size());
   }
 
   @Test
