@@ -414,12 +414,17 @@ final class DiskSpaceManager implements SnapshotSpaceBudget, TableSpaceBudget {
     grantSpaceRequests();
   }
 
+  @Override
+  public boolean canReclaim(long bytes) {
+    return !space.isKnown() || freeBytes() + ballast.bytes() + snapshots.idleBytes() >= bytes;
+  }
+
   /** Releases ballast only if that helps, because another program may take the freed space. */
   private void grantSpaceRequests() {
     while (!isBusy && !spaceRequests.isEmpty()) {
       long bytes = spaceRequests.getFirst().bytes();
       boolean lacksRoom = space.isKnown() && freeBytes() < bytes;
-      boolean mayFit = lacksRoom && freeBytes() + ballast.bytes() + snapshots.idleBytes() >= bytes;
+      boolean mayFit = lacksRoom && canReclaim(bytes);
       isBusy = mayFit && (ballast.release(done) || snapshots.deleteIdle(done));
       if (!isBusy) {
         hasGranted = true;

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * The snapshots that did not fit on the disk. It backs off from a snapshot whose tables do not fit:
- * each attempt downloads and writes all that does fit, and the leader repeats its offer at once.
+ * each attempt downloads the snapshot itself, and the leader repeats its offer at once.
  */
 final class FetchRefusals {
   private static final long MAX_PAUSE_NANOS = 30_000_000_000L;

@@ -172,9 +172,10 @@ final class RangeScan {
     return true;
   }
 
+  /** Each page seeks in every run. It may read as many blocks again, so seeks never dominate. */
   private boolean hasBudget() {
     return knobs.allows(Knob.RANGE_PAGE_PASSES, passes)
-        && knobs.allows(Knob.RANGE_PAGE_BLOCKS, blocks);
+        && (blocks < 2 * cursors.size() || knobs.allows(Knob.RANGE_PAGE_BLOCKS, blocks));
   }
 
   private void count(ValueRef item, boolean isGarbage) {

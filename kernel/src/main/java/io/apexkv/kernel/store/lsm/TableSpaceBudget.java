@@ -5,6 +5,9 @@ public interface TableSpaceBudget {
   /** Whether another file may take so much. */
   boolean canSpare(long bytes);
 
+  /** Whether files of this size fit at all, after a {@link #reclaim}. */
+  boolean canReclaim(long bytes);
+
   /** Whether the tables of a group may grow by so much permanently. */
   boolean mayGrow(long bytes);
 

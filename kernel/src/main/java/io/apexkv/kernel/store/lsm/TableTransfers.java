@@ -113,14 +113,22 @@ public final class TableTransfers {
   /**
    * Creates the file of a fetched table. {@link #end} must follow in any case.
    *
+   * <p>A fetch that cannot finish takes no space, and releases its tables on a nearly full disk.
+   * Otherwise it would starve the compactions and snapshots that could free the missing space.
+   *
    * @param payloadBytes of the snapshot, which takes the place of the memtable
    */
   public void begin(SsTable table, long payloadBytes, SnapshotFiles.Made then) {
     long freedBytes = memtableBytes.applyAsLong(SsTable.group(table.file())) - payloadBytes;
     long growthBytes = of(table).growthBytes() - Math.max(0, freedBytes);
-    boolean mayFit =
-        growthBytes <= 0
-            || (files.space().mayGrow(growthBytes) && files.space().canSpare(table.fileBytes()));
+    TableSpaceBudget space = files.space();
+    boolean canFinish =
+        (growthBytes <= 0 || space.mayGrow(growthBytes))
+            && space.canReclaim(of(table).missingBytes());
+    if (!canFinish && space.isLow()) {
+      of(table).expect(LsmVersion.none(), 0);
+    }
+    boolean mayFit = canFinish && (growthBytes <= 0 || space.canSpare(table.fileBytes()));
     if (!mayFit || mayBeLoaded(table)) {
       then.made(false);
       return;

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.lsm;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Knob;
@@ -14,6 +15,7 @@ import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.lsm.sstable.SsTable;
+import io.apexkv.kernel.store.lsm.version.LsmVersion;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,6 +151,53 @@ final class LsmCostTest {
     lsm.fillDisk(Integer.MAX_VALUE);
     delete(0, 2000);
     lsm.await(() -> lsm.report().bytes() == 0 && lsm.engine().memtable().size() == 0);
+  }
+
+  /** Found by seed 93204: a digest sought in all runs for each key, and held up the log. */
+  @Test
+  void seeksDoNotUseUpThePageBudget() {
+    put(0, 4000, 500, Items.NEVER);
+    lsm.lower(Knob.RANGE_PAGE_BLOCKS, 1);
+    restart();
+    List<ItemPage> pages = new ArrayList<>();
+    lsm.engine()
+        .scan(new KeySpan(key(0), key(4000), false), 4000, 1 << 20, NOW_MILLIS, true, pages::add);
+    lsm.await(() -> !pages.isEmpty());
+    ByteBuffer rest = pages.getFirst().rest();
+    assertTrue(KeySpan.compare(rest, key(2)) > 0 && KeySpan.compare(rest, key(400)) < 0);
+  }
+
+  /** Found by seed 93072: a part of a snapshot starved compactions, and deletions stopped. */
+  @Test
+  void aFetchThatCannotFinishHoldsNoSpace() {
+    put(0, 400, 10_000, Items.NEVER);
+    restart();
+    LsmVersion offered = Objects.requireNonNull(lsm.transfers().saved(1));
+    SsTable first = offered.tables().getFirst();
+    LsmFixture follower =
+        new LsmFixture(new LsmFixture.Setup(2, 1 << 20, 1 << 20, false, 1), () -> () -> {});
+
+    follower.setReclaimableBytes(offered.fileBytes() - 1);
+    assertFalse(fetch(follower, offered, first));
+    follower.setReclaimableBytes(offered.fileBytes());
+    assertTrue(fetch(follower, offered, first));
+
+    follower.setReclaimableBytes(offered.fileBytes() - first.fileBytes() - 1);
+    assertFalse(fetch(follower, offered, offered.tables().get(1)));
+    assertEquals(1, follower.fileCount(), "the shortage may pass");
+    follower.fillDisk(1000);
+    assertFalse(fetch(follower, offered, offered.tables().get(1)));
+    assertEquals(0, follower.fileCount());
+  }
+
+  private static boolean fetch(LsmFixture follower, LsmVersion offered, SsTable table) {
+    List<Boolean> created = new ArrayList<>();
+    follower.transfers().expect(1, offered);
+    follower.transfers().begin(table, 0, created::add);
+    follower.await(() -> !created.isEmpty());
+    follower.transfers().end(table, created.getFirst());
+    follower.idle(20);
+    return created.getFirst();
   }
 
   private void putLongKeys(int from, int to, int keyBytes, boolean sharePrefix) {

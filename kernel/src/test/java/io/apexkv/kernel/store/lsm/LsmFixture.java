@@ -139,6 +139,7 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
   private long crashAtStep;
   private long fullUntilStep;
   private long scarceUntilStep;
+  private long reclaimableBytes = Long.MAX_VALUE;
 
   public LsmFixture(Setup setup, Model model) {
     this.setup = setup;
@@ -211,6 +212,19 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
 
   public Knobs knobs() {
     return knobs;
+  }
+
+  /** Takes effect at the next restart. */
+  void lower(Knob knob, int value) {
+    knobs = knobs.with(knob, value);
+  }
+
+  TableTransfers transfers() {
+    return store.transfers();
+  }
+
+  int fileCount() {
+    return device.files.size();
   }
 
   /** Fails the running property unless each of these limits is reached in some try. */
@@ -460,6 +474,15 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
   @Override
   public boolean canSpare(long bytes) {
     return steps >= fullUntilStep;
+  }
+
+  void setReclaimableBytes(long bytes) {
+    reclaimableBytes = bytes;
+  }
+
+  @Override
+  public boolean canReclaim(long bytes) {
+    return bytes <= reclaimableBytes;
   }
 
   @Override

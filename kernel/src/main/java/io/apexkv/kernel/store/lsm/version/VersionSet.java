@@ -360,6 +360,15 @@ public final class VersionSet {
     return incoming.fileBytes() - Math.max(saved.fileBytes(), current.fileBytes());
   }
 
+  /** The disk space that the expected tables do not have yet. */
+  public long missingBytes() {
+    long bytes = 0;
+    for (SsTable table : incoming.tables()) {
+      bytes += Math.max(0, table.fileBytes() - space.bytes(table.file()));
+    }
+    return bytes;
+  }
+
   /** Whether {@link #obsoleteFiles} may have changed. */
   public boolean mayHaveObsoleteFiles(long nowNanos) {
     mayHaveObsoleteFiles |= retained.removeIf(old -> !old.isRetained());
