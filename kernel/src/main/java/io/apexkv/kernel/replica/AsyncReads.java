@@ -71,11 +71,8 @@ final class AsyncReads implements Engine.ReadCallback {
   int scan(
       int slot, EntryMachine state, long version, @Nullable ScanProgress progress, long nowMillis) {
     boolean hasRevisions = state.hasRevisions();
-    long logTimeMillis = state.sessions().logTimeMillis();
     long dueMillis =
-        progress == null
-            ? logTimeMillis
-            : progress.beginPage(version, logTimeMillis, AtomicScans.backlogMillis(state));
+        progress == null ? state.sessions().logTimeMillis() : progress.beginPage(version, state);
     answeredBytes = state.engine().mayWait() ? Engine.LOOKUP_WORK_BYTES : 0;
     scans.read(
         slot,

@@ -90,6 +90,11 @@ public final class AtomicScans {
       GroupHistory history,
       EntryMachine state,
       long nowMillis) {
+    if (progress.isDraining()) {
+      progress.drain(state);
+      answerEmpty(answers, to, range.options(), progress);
+      return ClientFrame.HEADER_BYTES;
+    }
     long after = progress.position();
     long target = progress.target(history.applied());
     if (!history.hasAllAfter(after, range.wantsValues())
@@ -145,9 +150,11 @@ public final class AtomicScans {
       rows = 0;
     }
     if (version > progress.position() + 1 || rows >= progress.sentRows()) {
-      boolean isInCut =
-          version <= cut || ChangeRow.expiresAtMillis(buffer, row) <= progress.backlogMillis();
-      boolean isWanted = isInCut && isWanted(range, buffer, row);
+      long expiresAtMillis = ChangeRow.expiresAtMillis(buffer, row);
+      boolean isInCut = version <= cut || expiresAtMillis <= progress.backlogMillis();
+      boolean isOmitted =
+          expiresAtMillis <= progress.omittedMillis() && ChangeRow.isRemoval(buffer, row);
+      boolean isWanted = isInCut && !isOmitted && isWanted(range, buffer, row);
       int valueBytes = range.wantsValues() ? ChangeRow.valueLength(buffer, row) : 0;
       int rowBytes = Scans.ROW_BYTES + ChangeRow.keyLength(buffer, row) + valueBytes;
       int bytes = isWanted ? rowBytes : LOOK_BYTES;

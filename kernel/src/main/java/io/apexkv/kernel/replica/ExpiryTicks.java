@@ -136,7 +136,9 @@ final class ExpiryTicks {
       return freshIndex;
     }
     long nowMillis = nowMillis();
-    boolean needsTick = isValidating ? set.expiryMillis() <= nowMillis : set.readsTtl();
+    boolean isScan = set.span != null && !set.span.countsKeys(); // it may have any key
+    long expiryMillis = isScan ? engine.firstExpiryMillis() : set.expiryMillis();
+    boolean needsTick = isValidating ? expiryMillis <= nowMillis : set.readsTtl();
     if (!needsTick || nowMillis <= sessions.logTimeMillis()) {
       return 0;
     }

@@ -2,12 +2,16 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.state.TxnRecords;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * How far an atomic scan is. The client keeps it as its continuation, so nodes keep nothing.
@@ -21,11 +25,12 @@ import java.util.List;
  * <i>backlog</i> of due keys at the cut, the scan reads on until all those are removed.
  *
  * <p>Between pages it <i>polls</i> the changes of the groups in turn, so that a long scan stays
- * within their histories. If a history is lost nevertheless, the scan restarts.
+ * within their histories. If a history is lost nevertheless, the scan restarts. A mass expiry
+ * overflows the histories, so a restarted scan first lets each group <i>drain</i> its backlog.
  *
  * <pre>
  *   group u64 · restarts u8 · scanning u16 · polled u16 · flags u8 · pages u64 · sentRows u32
- *   for each group: position u64 · cut u64 · backlogMillis u64
+ *   for each group: position u64 · cut u64 · backlogMillis u64 · omittedMillis u64
  *   cursor
  * </pre>
  *
@@ -46,6 +51,7 @@ public final class ScanProgress {
   private static final int HEAD_BYTES = 26;
   private static final int POLLING = 1;
   private static final int HAS_CUT = 2;
+  private static final int DRAINING = 3;
 
   private final List<Long> groups;
 
@@ -54,8 +60,11 @@ public final class ScanProgress {
 
   private final long[] cut;
 
-  /** By group: the cut's log time, while the client may have keys that were due then; else 0. */
+  /** By group: the log time whose due keys must be removed before the scan continues. */
   private final long[] backlogMillis;
+
+  /** By group: no page has a key that was due by this log time. */
+  private final long[] omittedMillis;
 
   private int restarts;
 
@@ -79,6 +88,7 @@ public final class ScanProgress {
     positions = new long[groups.size()];
     cut = new long[groups.size()];
     backlogMillis = new long[groups.size()];
+    omittedMillis = new long[groups.size()];
   }
 
   /** The progress of a parsed request; null if its continuation or group is invalid. */
@@ -104,11 +114,15 @@ public final class ScanProgress {
       positions[i] = bytes.getLong();
       cut[i] = bytes.getLong();
       backlogMillis[i] = bytes.getLong();
+      omittedMillis[i] = bytes.getLong();
     }
     cursor = KeySpan.copyOf(bytes, fixedBytes(), cursorBytes);
     boolean isValidPhase =
-        scanning == cut.length ? flags == 0 || flags == HAS_CUT : flags == 0 || flags == POLLING;
-    return scanning <= cut.length && polled < cut.length && isValidPhase && step() != Step.DONE;
+        scanning == cut.length ? flags == HAS_CUT : flags == POLLING || flags == DRAINING;
+    return scanning <= cut.length
+        && polled < cut.length
+        && (flags == 0 || isValidPhase)
+        && step() != Step.DONE;
   }
 
   /** The continuation; empty if the scan is complete. */
@@ -120,14 +134,18 @@ public final class ScanProgress {
     bytes.putLong(group()).put((byte) restarts).putChar((char) scanning).putChar((char) polled);
     bytes.put((byte) flags).putLong(pages).putInt(sentRows);
     for (int i = 0; i < cut.length; i++) {
-      bytes.putLong(positions[i]).putLong(cut[i]).putLong(backlogMillis[i]);
+      bytes
+          .putLong(positions[i])
+          .putLong(cut[i])
+          .putLong(backlogMillis[i])
+          .putLong(omittedMillis[i]);
     }
     return bytes.put(fixedBytes(), cursor, 0, cursor.capacity());
   }
 
   /** The length of a continuation without its cursor. */
   int fixedBytes() {
-    return HEAD_BYTES + 3 * Long.BYTES * cut.length;
+    return HEAD_BYTES + 4 * Long.BYTES * cut.length;
   }
 
   public Step step() {
@@ -140,7 +158,7 @@ public final class ScanProgress {
   /** The index of the next request's group. */
   private int current() {
     if (flags != HAS_CUT) {
-      return flags == POLLING ? polled : scanning % cut.length;
+      return flags == 0 ? scanning % cut.length : polled;
     }
     int behind = 0;
     while (behind < cut.length && positions[behind] == cut[behind] && backlogMillis[behind] == 0) {
@@ -165,17 +183,28 @@ public final class ScanProgress {
 
   /**
    * A page of a state begins; returns the log time by which it leaves out due keys. The pages of
-   * several groups pass intents, whose commit may revive such keys. So they leave out none.
+   * several groups pass intents, whose commit may revive such keys. So they leave out only the keys
+   * that a tick may remove.
    */
-  long beginPage(long version, long logTimeMillis, long backlog) {
+  long beginPage(long version, EntryMachine state) {
+    long dueMillis = cut.length > 1 ? removableMillis(state) : state.sessions().logTimeMillis();
     if (cursor.capacity() == 0) {
       positions[scanning] = version;
+      omittedMillis[scanning] = dueMillis;
     }
-    if (cut.length > 1) {
-      return 0;
+    if (cut.length == 1) {
+      setCut(0, version, cursor.capacity() > 0 ? AtomicScans.backlogMillis(state) : 0);
     }
-    setCut(0, version, cursor.capacity() > 0 ? backlog : 0);
-    return logTimeMillis;
+    return Math.max(dueMillis, omittedMillis[scanning]);
+  }
+
+  private static long removableMillis(EntryMachine state) {
+    TxnRecords records = Objects.requireNonNull(state.txnRecords());
+    return Math.min(state.sessions().logTimeMillis(), records.firstExpiryMillis() - 1);
+  }
+
+  long omittedMillis() {
+    return omittedMillis[current()];
   }
 
   /** An empty {@code rest} ends the page's group. */
@@ -246,6 +275,22 @@ public final class ScanProgress {
   /** The progress after a restart; null if the scan has restarted too often. */
   @Nullable
   ScanProgress restarted() {
-    return restarts >= MAX_RESTARTS ? null : new ScanProgress(groups, restarts + 1);
+    ScanProgress next = new ScanProgress(groups, restarts + 1);
+    next.flags = DRAINING;
+    Arrays.fill(next.backlogMillis, Long.MAX_VALUE);
+    return restarts >= MAX_RESTARTS ? null : next;
+  }
+
+  boolean isDraining() {
+    return flags == DRAINING;
+  }
+
+  /** Moves on once the current group has removed the keys that were due at the first call. */
+  void drain(EntryMachine state) {
+    backlogMillis[polled] = Math.min(backlogMillis[polled], removableMillis(state));
+    if (state.engine().firstExpiryMillis() > backlogMillis[polled]) {
+      polled = (polled + 1) % cut.length;
+      flags = polled == 0 ? 0 : DRAINING;
+    }
   }
 }

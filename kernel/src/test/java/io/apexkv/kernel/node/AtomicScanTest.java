@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.node.MiniClient.Payload;
@@ -57,8 +58,13 @@ final class AtomicScanTest {
 
   /** Reads a page at the next node; false if it was the last. */
   private boolean step() {
+    return step(() -> {});
+  }
+
+  private boolean step(Runnable meanwhile) {
     MiniClient client = client();
     client.send(ClientCommand.SCAN, request());
+    meanwhile.run();
     ByteBuffer page = client.frame();
     assertEquals(ClientAnswer.PAGE, ClientFrame.command(page, 0), MiniClient.text(page));
     if ((page.position(ClientFrame.HEADER_BYTES + Long.BYTES).get() & ScanRange.RESTART) != 0) {
@@ -180,6 +186,59 @@ final class AtomicScanTest {
   }
 
   @Test
+  void aKeyThatIsDueAtTheCutIsAbsentThoughItsTickIsSlow() {
+    cluster = new MiniCluster(3, 3);
+    fill(0);
+    run("PUT ka 1 #200");
+    for (int group = 1; group <= 3; group++) {
+      step();
+    }
+    assertEquals(Map.of("ka", "1"), items);
+    cluster.holdDisks(true);
+    cluster.run(210);
+    Runnable release =
+        () -> {
+          cluster.run(20);
+          cluster.holdDisks(false);
+        };
+    if (step(release)) {
+      finish();
+    }
+    assertEquals(Map.of(), items);
+  }
+
+  /** Many keys with a prefix expire at once, and each tick removes one. */
+  private void expireMany(int groups, String prefix, int valueBytes) {
+    cluster = new MiniCluster(3, groups, Configs.SMALL.but().tailBytes(4 << 10).build());
+    cluster.setKnobs(Knobs.DEFAULT.with(Knob.EXPIRY_BATCH_KEYS, 1));
+    cluster.restartEach();
+    fill(12);
+    long dueNanos = cluster.now + 20_000 * MiniCluster.MILLI;
+    for (int i = 0; i < 600; i++) {
+      long millis = (dueNanos - cluster.now) / MiniCluster.MILLI;
+      run("PUT " + prefix + i + " " + "v".repeat(valueBytes) + " #" + millis);
+    }
+    cluster.run((int) ((dueNanos - cluster.now) / MiniCluster.MILLI) + 20);
+  }
+
+  @Test
+  void outlastsAMassExpiryThatOverflowsTheHistory() {
+    expireMany(3, "other", 8_000);
+    finish();
+    assertEquals(12, items.size());
+    assertEquals(1, restarts);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1", "3"})
+  void sendsNoRowOfAKeyThatHadExpiredBeforeIt(int groups) {
+    expireMany(groups, "kb", 1);
+    finish();
+    assertEquals(12, items.size());
+    assertEquals(items.keySet(), ttls.keySet());
+  }
+
+  @Test
   void recordsChangesOfTtlsOnlyForScansWithValues() {
     fill(2);
     step();
@@ -251,6 +310,7 @@ final class AtomicScanTest {
       loseHistory();
       step();
       assertEquals(i, restarts);
+      step(); // finds no backlog of expired keys
     }
     loseHistory();
     assertBegins(
