@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apexkv.client.ApexClient;
 import io.apexkv.server.protocol.redis.RedisSocket;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -21,7 +24,16 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dpartitions.seed=2} draws another program, and {@code -Dpartitions.rounds=20} a longer one.
  */
 @Tag("full")
+@Timeout(600)
 class PartitionsDifferentialTest {
+
+  /** The program's calls of one interface. Each returns its results as text. */
+  interface Calls {
+    List<Callable<String>> all();
+
+    /** What the interface offers for keys, but no call has used so far. */
+    List<String> unused() throws IOException;
+  }
 
   private static final long SEED = Long.getLong("partitions.seed", 1);
   private static final int ROUNDS = Integer.getInteger("partitions.rounds", 3);
@@ -45,15 +57,24 @@ class PartitionsDifferentialTest {
         ApexClient client = ApexClient.connect("127.0.0.1:" + node.served().settings().port());
         RedisSocket redis = new RedisSocket(node.served().settings().port())) {
       results.add("keys: " + client.keys("").toList()); // waits for all leaders
-      List<Callable<String>> calls = new ArrayList<>(new JavaCalls(client, draws).all());
-      calls.addAll(new RedisCalls(redis, draws).all());
-      calls.addAll(new HttpCalls(node, draws).all());
+      List<Calls> interfaces =
+          List.of(
+              JavaCalls.of(client, draws),
+              new RedisCalls(redis, draws, new TreeSet<>()),
+              new HttpCalls(node, draws, new TreeSet<>()));
+      List<Callable<String>> calls = new ArrayList<>();
+      interfaces.forEach(each -> calls.addAll(each.all()));
       for (int round = 0; round < ROUNDS; round++) {
         Collections.shuffle(calls, draws.random());
         for (Callable<String> call : calls) {
           results.add(call.call());
         }
       }
+      List<String> unused = new ArrayList<>();
+      for (Calls each : interfaces) {
+        unused.addAll(each.unused());
+      }
+      assertEquals(List.of(), unused, "the program must use these too");
     }
     return results;
   }

@@ -1,12 +1,11 @@
 package io.apexkv.http;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.apexkv.server.protocol.redis.RedisSocket;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.MatchResult;
@@ -16,7 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Redis' commands for {@link PartitionsDifferentialTest}: alone, after MULTI, and in pipelines. */
-record RedisCalls(RedisSocket redis, Draws draws) {
+record RedisCalls(RedisSocket redis, Draws draws, Set<String> used)
+    implements PartitionsDifferentialTest.Calls {
 
   /** {@code $k} is a key, {@code $v} a value, and {@code $n(...)} repeats its words. */
   private static final List<String> ON_KEYS =
@@ -29,22 +29,28 @@ record RedisCalls(RedisSocket redis, Draws draws) {
                   + "|UNLINK $k $k|EXISTS $n($k)|TOUCH $n($k)|RENAME $k $k|RENAMENX $k $k"
                   + "|COPY $k $k|COPY $k $k REPLACE|EXPIRE $k 3600000|EXPIRE $k 3600000 NX"
                   + "|PEXPIRE $k 3600000 XX|EXPIREAT $k 4000000000|PEXPIREAT $k 4000000000000"
-                  + "|TTL $k|PTTL $k|EXPIRETIME $k|PEXPIRETIME $k|PERSIST $k")
+                  + "|TTL $k|PTTL $k|EXPIRETIME $k|PEXPIRETIME $k|PERSIST $k"
+                  + "|SET $k $v PX 3600000|SET $k $v EXAT 4000000000"
+                  + "|EVALSHA f4a7da3e5d8ea3b46642af08427151cae0190400 1 $k 2" // increments
+                  + "|EVALSHA c3f8721cbb97f72bc19e972846bd7aaf91901658 1 $k $v" // releases
+                  + "|EVALSHA f335028e570b0f7f958d558097d9857b8dd9b09b 1 $k $v 3600000"
+                  + " 1") // extends
               .split("\\|"));
 
-  /** They have a call of their own below, name no key, or are transactions on one key. */
-  private static final String OTHERS =
-      "MULTI|EXEC|DISCARD|WATCH|UNWATCH|SCAN|KEYS|DBSIZE|FLUSHALL|FLUSHDB|EVAL|EVALSHA|SCRIPT|QUIT"
-          + "|RESET|AUTH|PING|ECHO|TIME|HELLO|SELECT|CLIENT|INFO|COMMAND|CONFIG|APEXKV|CLUSTER";
+  /** They use no key. EVAL is EVALSHA with a script's text. */
+  private static final String LEFT_OUT =
+      "EVAL|SCRIPT|QUIT|RESET|AUTH|PING|ECHO|TIME|HELLO|SELECT|CLIENT|INFO|COMMAND|CONFIG|APEXKV"
+          + "|CLUSTER";
 
-  List<Callable<String>> all() throws IOException {
-    assertEquals(
-        List.of(),
-        words(redis.call("COMMAND LIST").toUpperCase(Locale.ROOT))
-            .filter(name -> !name.matches(OTHERS))
-            .filter(name -> ON_KEYS.stream().noneMatch(form -> form.startsWith(name + " ")))
-            .toList(),
-        "give each command a form");
+  @Override
+  public List<String> unused() throws IOException {
+    return words(redis.call("COMMAND LIST").toUpperCase(Locale.ROOT))
+        .filter(name -> !used.contains(name) && !name.matches(LEFT_OUT))
+        .toList();
+  }
+
+  @Override
+  public List<Callable<String>> all() {
     List<Callable<String>> calls = new ArrayList<>();
     ON_KEYS.forEach(form -> calls.add(() -> pipeline(List.of(form))));
     for (int i = 0; i < 4; i++) {
@@ -53,12 +59,29 @@ record RedisCalls(RedisSocket redis, Draws draws) {
     }
     calls.add(() -> multi(List.of("WATCH $k $k", "SET $k $v", "MULTI"), "EXEC"));
     calls.add(() -> multi(List.of("WATCH $k", "UNWATCH", "MULTI"), "DISCARD"));
-    calls.add(() -> "KEYS: " + words(redis.call("KEYS " + draws.prefix() + "*")).sorted().toList());
+    calls.add(() -> "KEYS: " + words(call("KEYS " + draws.prefix() + "*")).sorted().toList());
     calls.add(() -> pipeline(List.of("DBSIZE")));
-    calls.add(() -> pipeline(List.of(draws.oneOf(List.of("FLUSHDB", "FLUSHALL")), "DBSIZE")));
+    calls.add(() -> pipeline(List.of("FLUSHDB", "DBSIZE", "MSET $n($k $v)")));
+    calls.add(() -> pipeline(List.of("FLUSHALL", "DBSIZE", "MSET $n($k $v)")));
+    calls.add(this::text);
     calls.add(this::scan);
     calls.add(this::largeBatch);
     return calls;
+  }
+
+  private String call(String command) throws IOException {
+    used.add(command.split(" ")[0]);
+    return redis.call(command);
+  }
+
+  /** The text protocol sorts keys only within each group. */
+  private String text() throws IOException {
+    List<String> replies = new ArrayList<>();
+    for (String form : List.of("SET $k $v", "GET $k", "DEL $k", "KEYS k")) {
+      redis.send(fill(form) + "\n");
+      replies.addAll(Stream.of(redis.line().strip().split(" ")).sorted().toList());
+    }
+    return "text: " + replies;
   }
 
   private List<String> some(int most) {
@@ -85,7 +108,7 @@ record RedisCalls(RedisSocket redis, Draws draws) {
     TreeSet<String> keys = new TreeSet<>();
     String cursor = "0";
     do {
-      List<String> page = words(redis.call("SCAN " + cursor + " MATCH k* COUNT 20")).toList();
+      List<String> page = words(call("SCAN " + cursor + " MATCH k* COUNT 20")).toList();
       cursor = page.getFirst();
       keys.addAll(page.subList(1, page.size()));
     } while (!cursor.equals("0"));
@@ -100,6 +123,7 @@ record RedisCalls(RedisSocket redis, Draws draws) {
             .collect(Collectors.joining()));
     List<String> results = new ArrayList<>();
     for (String command : commands) {
+      used.add(command.split(" ")[0]);
       results.add(command + ": " + withoutTimes(redis.reply()));
     }
     return String.join("\n", results);
