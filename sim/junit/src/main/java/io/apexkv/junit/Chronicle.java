@@ -90,7 +90,7 @@ final class Chronicle {
     open.stream()
         .filter(key -> !transactionKeys.contains(key))
         .forEach(key -> judged.clear(id(keys, key.getBytes(StandardCharsets.ISO_8859_1))));
-    boolean isDecided = serializable.check(submissions, transactions::partitionOf);
+    boolean isDecided = serializable.check(submissions, transactions);
     if (!new Linearizable().check(plain, judged)) {
       isDecided &= Linearizable.result(plain).undecidedKeys().stream().allMatch(judged::get);
     }

@@ -13,7 +13,6 @@ import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.ToLongFunction;
 
 /**
  * Searches an order of transactions that explains all results, as Wing and Gong (1993) and Lowe
@@ -49,7 +48,7 @@ public final class SerializabilityChecker {
   private final List<Submission> answered;
   private final List<Submission> unknown;
 
-  private final ToLongFunction<String> partitionOf;
+  private final Partitions partitions;
   private final VersionOrder versions;
   private final PlainValues values;
 
@@ -66,14 +65,14 @@ public final class SerializabilityChecker {
 
   private int culprit;
 
-  private SerializabilityChecker(List<Submission> submissions, ToLongFunction<String> partitionOf) {
-    this.partitionOf = partitionOf;
+  private SerializabilityChecker(List<Submission> submissions, Partitions partitions) {
+    this.partitions = partitions;
     List<Submission> sorted = new ArrayList<>(submissions);
     sorted.sort(Comparator.comparingLong(submission -> submission.invoked().order()));
     answered = sorted.stream().filter(submission -> submission.ending() != Ending.UNKNOWN).toList();
     unknown = sorted.stream().filter(submission -> submission.ending() == Ending.UNKNOWN).toList();
     values = new PlainValues(answered, unknown);
-    versions = new VersionOrder(answered, partitionOf);
+    versions = new VersionOrder(answered, partitions);
   }
 
   /**
@@ -87,10 +86,10 @@ public final class SerializabilityChecker {
 
   /** Checks the history of a store whose partitions each count their own versions. */
   public static Finding check(
-      List<Submission> submissions, ToLongFunction<String> partitionOf, int mostPositions) {
+      List<Submission> submissions, Partitions partitions, int mostPositions) {
     Finding worst = new Finding(Verdict.LINEARIZABLE, Optional.empty());
     for (List<Submission> part : connected(submissions)) {
-      Finding finding = new SerializabilityChecker(part, partitionOf).search(mostPositions);
+      Finding finding = new SerializabilityChecker(part, partitions).search(mostPositions);
       if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
         return finding;
       }
@@ -193,7 +192,7 @@ public final class SerializabilityChecker {
 
   private void place(
       Position from, Submission next, Moment now, BitSet newAnswered, BitSet newUnknown) {
-    for (var keys : TransactionSpecification.after(from.keys(), next, now.nanos(), partitionOf)) {
+    for (var keys : TransactionSpecification.after(from.keys(), next, now.nanos(), partitions)) {
       if (next.ending() != Ending.UNKNOWN || !keys.equals(from.keys())) {
         Position to = new Position(newAnswered, newUnknown, keys);
         values

@@ -144,19 +144,28 @@ public record Submission(
   }
 
   /**
-   * The version that it gave to a key's partition; 0 if none was told. Across partitions, each key
-   * may have its own.
+   * The version that it gave to a key's partition; 0 if none was told. If the partition may have
+   * several slices, only the key's own result counts.
    */
-  long version(String key, ToLongFunction<String> partitionOf) {
+  long version(String key, Partitions partitions) {
+    long partition = partitions.of(key);
     List<Term> ran = ran();
-
     for (int i = 0; i < Math.min(ran.size(), results.size()); i++) {
+      String other = ran.get(i).key();
       if (ran.get(i).kind().tellsVersion()
-          && (ran.get(i).key().equals(key) || !spansPartitions(partitionOf))) {
+          && (other.equals(key)
+              || (partitions.of(other) == partition && !mayBeSliced(partition, partitions)))) {
         return results.get(i).version();
       }
     }
     return 0;
+  }
+
+  private boolean mayBeSliced(long partition, Partitions partitions) {
+    return spansPartitions(partitions::of)
+        && terms().noneMatch(term -> term.kind() == Kind.LEASE)
+        && partitions.maySlice(
+            terms().filter(term -> partitions.of(term.key()) == partition).toList());
   }
 
   @Override

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /** What one transaction does to keys, if it runs alone. It shares no code with the server. */
@@ -26,7 +25,7 @@ final class TransactionSpecification {
   static final int LOCK_TICKETS = 256;
 
   private final Submission submission;
-  private final ToLongFunction<String> partitionOf;
+  private final Partitions partitions;
   private final SortedMap<String, KeyState> before;
   private final SortedMap<String, KeyState> keys;
 
@@ -40,8 +39,8 @@ final class TransactionSpecification {
       Submission submission,
       SortedMap<String, KeyState> before,
       int choices,
-      ToLongFunction<String> partitionOf) {
-    this.partitionOf = partitionOf;
+      Partitions partitions) {
+    this.partitions = partitions;
     this.choices = choices;
     this.submission = submission;
     this.before = before;
@@ -64,12 +63,12 @@ final class TransactionSpecification {
       SortedMap<String, KeyState> before,
       Submission submission,
       long nowNanos,
-      ToLongFunction<String> partitionOf) {
+      Partitions partitions) {
     List<SortedMap<String, KeyState>> states = new ArrayList<>();
     int ways = 1 << (conditions(submission.then()) + conditions(submission.otherwise()));
     for (SortedMap<String, KeyState> guess : guesses(before, submission, nowNanos)) {
       for (int choices = 0; choices < ways; choices++) {
-        new TransactionSpecification(submission, guess, choices, partitionOf)
+        new TransactionSpecification(submission, guess, choices, partitions)
             .run()
             .ifPresent(states::add);
       }
@@ -274,7 +273,7 @@ final class TransactionSpecification {
 
   private Seen set(Term term, String value, long number) {
     KeyState old = keys.get(term.key());
-    long version = submission.version(term.key(), partitionOf);
+    long version = submission.version(term.key(), partitions);
     Lifetime lifetime = old == null ? Lifetime.FOREVER : old.lifetime();
     long lease = old == null ? 0 : old.lease();
     if (term.kind() == Kind.PUT_LEASED) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 
 /**
  * The order that versions impose on answered submissions. Versions grow among the submissions that
@@ -21,16 +20,16 @@ final class VersionOrder {
 
   private Optional<Submission> duplicate = Optional.empty();
 
-  VersionOrder(List<Submission> answered, ToLongFunction<String> partitionOf) {
+  VersionOrder(List<Submission> answered, Partitions partitions) {
     SortedMap<String, SortedMap<Long, Integer>> byKey = new TreeMap<>();
     SortedMap<Long, SortedMap<Long, Integer>> byPartition = new TreeMap<>();
     for (int i = 0; i < answered.size(); i++) {
       predecessors.add(new ArrayList<>());
       Submission submission = answered.get(i);
-      boolean isLocal = !submission.spansPartitions(partitionOf);
+      boolean isLocal = !submission.spansPartitions(partitions::of);
       for (Term term : submission.terms().toList()) {
-        long partition = partitionOf.applyAsLong(term.key());
-        long version = submission.version(term.key(), partitionOf);
+        long partition = partitions.of(term.key());
+        long version = submission.version(term.key(), partitions);
         if (version != 0
             && (!add(byKey, term.key(), version, i)
                 || (isLocal && !add(byPartition, partition, version, i)))) {

@@ -87,6 +87,48 @@ class SerializabilityCheckerTest {
             .verdict());
   }
 
+  /** Odd and even letters are partitions, whose slices have so many terms. */
+  private record Slices(int maxTerms) implements Partitions {
+    @Override
+    public long of(String key) {
+      return key.charAt(0) % 2;
+    }
+
+    @Override
+    public boolean maySlice(List<Term> terms) {
+      return terms.size() > maxTerms;
+    }
+
+    Verdict verdict(Submission... history) {
+      return SerializabilityChecker.check(List.of(history), this, 100).verdict();
+    }
+  }
+
+  @Test
+  void theKeysOfOneSliceShareAVersion() {
+    List<Term> puts = List.of(put("a"), put("b"), put("c"));
+    Submission whole = ran(1, 9, puts, stored(4, 1), stored(8, 1), stored(4, 1));
+    Submission split = ran(1, 9, puts, stored(4, 1), stored(8, 1), stored(5, 1));
+    assertEquals(Verdict.LINEARIZABLE, new Slices(2).verdict(whole));
+    assertEquals(Verdict.NOT_LINEARIZABLE, new Slices(2).verdict(split));
+    assertEquals(Verdict.LINEARIZABLE, new Slices(1).verdict(split));
+  }
+
+  @Test
+  void aTransactionInOnePartitionHasNoSlices() {
+    Submission split = ran(1, 9, List.of(put("a"), put("c")), stored(4, 1), stored(5, 1));
+    assertEquals(Verdict.NOT_LINEARIZABLE, new Slices(1).verdict(split));
+  }
+
+  @Test
+  void theVersionOfASliceAlsoOrdersTheKeysThatItReads() {
+    Submission reader =
+        ran(1, 9, List.of(put("a"), put("b"), get("c")), stored(4, 1), stored(8, 1), one(5));
+    Submission writer = ran(1, 9, List.of(put("c")), stored(5, 1));
+    assertEquals(Verdict.NOT_LINEARIZABLE, new Slices(2).verdict(reader, writer));
+    assertEquals(Verdict.LINEARIZABLE, new Slices(1).verdict(reader, writer));
+  }
+
   /** 24 puts of v0 to v23. All begin before 100, and end after it. */
   private static List<Submission> concurrentPuts() {
     List<Submission> puts = new ArrayList<>();

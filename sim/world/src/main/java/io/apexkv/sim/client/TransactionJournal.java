@@ -2,6 +2,7 @@ package io.apexkv.sim.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.apexkv.checker.transactions.Partitions;
 import io.apexkv.checker.transactions.Submission;
 import io.apexkv.checker.transactions.Submission.Ending;
 import io.apexkv.checker.transactions.Submission.Moment;
@@ -11,23 +12,30 @@ import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * The transactions that clients asked for and what they were told, for the checker. A plain GET,
  * PUT, DEL or CAS is written down as the transaction that it is a short form of.
  */
-public final class TransactionJournal {
+public final class TransactionJournal implements Partitions {
 
   private static final Seen NOT_FOUND = new Seen(false, 0, 0, 0, "");
+
+  /** A bound on a term's bytes besides its key and value. The head of a slice has two of these. */
+  private static final int TERM_BYTES = 32;
 
   /** Failures that depend on the keys, and so have a place in the order. */
   private static final List<String> ABORTS =
@@ -54,9 +62,24 @@ public final class TransactionJournal {
     placement = world.plan().cluster().placement();
   }
 
-  /** The group of a key of its submissions. */
-  public long partitionOf(String key) {
+  @Override
+  public long of(String key) {
     return placement.groupOf(ByteBuffer.wrap(key.getBytes(ISO_8859_1)), 0, key.length());
+  }
+
+  /** A slice must fit one value. Each term may also store or return the bytes of all others. */
+  @Override
+  public boolean maySlice(List<Term> terms) {
+    Cluster cluster = world.plan().cluster();
+    int maxBytes = cluster.limits().maxValueBytes();
+    long bytes = 2 * TERM_BYTES;
+    for (Term term : terms) {
+      bytes += TERM_BYTES + term.key().length() + term.value().length();
+    }
+    return IntStream.rangeClosed(1, cluster.nodes())
+            .anyMatch(node -> terms.size() > cluster.knobsOf(node).get(Knob.TXN_SLICE_CLAUSES))
+        || bytes > maxBytes
+        || terms.size() * bytes > maxBytes + Limits.MAX_KEY_BYTES;
   }
 
   /** All that did not certainly fail. */

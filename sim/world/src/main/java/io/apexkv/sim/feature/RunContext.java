@@ -184,8 +184,7 @@ public final class RunContext {
   public void checkTransactions(TransactionJournal history) {
     StrictlySerializable serializable = new StrictlySerializable();
     isUndecided |=
-        checksHistory(serializable)
-            && !serializable.check(history.submissions(), history::partitionOf);
+        checksHistory(serializable) && !serializable.check(history.submissions(), history);
   }
 
   /** Like {@link #track}, for the run's backup. */

@@ -1,10 +1,10 @@
 package io.apexkv.sim.oracle;
 
 import io.apexkv.checker.linearizability.Verdict;
+import io.apexkv.checker.transactions.Partitions;
 import io.apexkv.checker.transactions.SerializabilityChecker;
 import io.apexkv.checker.transactions.Submission;
 import java.util.List;
-import java.util.function.ToLongFunction;
 
 /**
  * Transactions, and plain operations on their keys, are strictly serializable. So each is atomic,
@@ -34,9 +34,9 @@ public final class StrictlySerializable extends Oracle {
   }
 
   /** Judges a history whose transactions may span partitions. */
-  public boolean check(List<Submission> submissions, ToLongFunction<String> partitionOf) {
+  public boolean check(List<Submission> submissions, Partitions partitions) {
     SerializabilityChecker.Finding finding =
-        SerializabilityChecker.check(submissions, partitionOf, mostPositions);
+        SerializabilityChecker.check(submissions, partitions, mostPositions);
     if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
       throw violation("no order of the transactions explains " + finding.culprit().orElseThrow());
     }

@@ -192,7 +192,7 @@ public final class CrossPartitionFeature implements Feature, WorldObserver {
   @Override
   public void verify() {
     for (Submission each : journal.submissions()) {
-      if (each.spansPartitions(journal::partitionOf)) {
+      if (each.spansPartitions(journal::of)) {
         switch (each.ending()) {
           case THEN_RAN -> world.mark(THEN);
           case ELSE_RAN -> world.mark(ELSE);
