@@ -178,7 +178,11 @@ final class CrossPartitionClient extends JournalingClient {
           }
           long id = granted.get(0).version();
           Transaction join = new Transaction().inLease(name, id).putLeased(member, "1");
-          Transaction use = new Transaction().ifPresent(member).increment(keys.getLast(), 1);
+          Transaction use = new Transaction();
+          if (prng.chance(3, 4)) { // the keys of a coordinator mostly get no intent
+            use.ifAbsent("{" + keys.getLast() + "}absent");
+          }
+          use.ifPresent(member).increment(keys.getLast(), 1);
           invoke(
               Drawn.of(join.get(keys.getLast())),
               _ -> {

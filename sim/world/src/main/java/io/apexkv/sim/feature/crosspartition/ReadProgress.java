@@ -11,19 +11,22 @@ import java.util.List;
 /** The check that audits, transfers and plain writes all finish, while none of them pauses. */
 final class ReadProgress {
   private static final int SUCCESSES = 2;
+  private static final int SLICED_SUCCESSES = 8;
 
   private ReadProgress() {}
 
   static void check(RunContext context, Bank bank) {
     List<HotKeyClient> clients = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
+      // Only the transactions of different coordinators wait for each other between two slices.
+      int source = 2 * i + 2 + (bank.isSliced() ? i : 0);
       for (Transaction each :
-          List.of(bank.audit(i), bank.transfer(i, i, 1), bank.transfer(2 * i + 2, 2 * i + 3, 1))) {
+          List.of(bank.audit(i), bank.transfer(i, i, 1), bank.transfer(source, source ^ 1, 1))) {
         clients.add(new HotKeyClient(context.world(), context.endpoint(i), each, () -> {}));
       }
     }
     clients.forEach(HotKeyClient::start);
-    for (int round = 0; round < SUCCESSES; round++) {
+    for (int round = 0; round < (bank.isSliced() ? SLICED_SUCCESSES : SUCCESSES); round++) {
       awaitRound(context, clients);
     }
     stop(context, clients);

@@ -23,6 +23,7 @@ import io.apexkv.sim.feature.RunContext;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.world.AdministratorLink;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 /**
  * Runs atomic scans beside a writer. That sends one transaction at a time, so the keys go through a
  * known sequence of states. Each hash tag has a counter, so that a repeated write has no effect.
+ * Other keys may have a TTL.
  */
 final class AtomicScanClient extends SimClient {
   private static final String PREFIX = "atomic:";
@@ -40,6 +42,37 @@ final class AtomicScanClient extends SimClient {
   private static final int KEYS_PER_TAG = 4;
   private static final long SCAN_THINK_NANOS = 40_000_000;
   private static final long WRITE_THINK_NANOS = 4_000_000;
+
+  /** One transaction of the writer. Its times are true times. */
+  private final class Write {
+    final String value = Long.toString(++writes);
+    final long ttlMillis = prng.chance(1, 2) ? 1 + prng.below(1L << prng.below(7)) : 0;
+    final boolean isAcross =
+        world.newestMap().policy().crossPartitionTransactions() && prng.chance(1, 2);
+    final long invokedNanos = nowNanos();
+    final long elections = world.traced(Trace.LEADER);
+    long answeredNanos = Long.MAX_VALUE;
+
+    /** The last write of each key after this one. */
+    final TreeMap<String, Write> keys = new TreeMap<>();
+
+    /** Log time is rounded to milliseconds, and runs within a fifth of true time. */
+    boolean mayHaveExpired() {
+      return ttlMillis > 0 && nowNanos() - invokedNanos >= (ttlMillis - 1) * 800_000;
+    }
+
+    /** Log time may stand still between two leaders. */
+    boolean hadExpiredAt(long nanos) {
+      return ttlMillis > 0
+          && nanos - answeredNanos > (ttlMillis + 1) * 1_200_000
+          && elections == world.traced(Trace.LEADER);
+    }
+
+    @Override
+    public String toString() {
+      return value + (ttlMillis == 0 ? "" : " for " + ttlMillis + " ms");
+    }
+  }
 
   /** The first scan that showed no moment. */
   @Nullable String anomaly;
@@ -50,8 +83,8 @@ final class AtomicScanClient extends SimClient {
   private final CoreDriver reader;
   private final AdministratorLink link;
 
-  /** The states since the start of the current scan. The last may be still in flight. */
-  private final List<TreeMap<String, String>> states = new ArrayList<>(List.of(new TreeMap<>()));
+  /** The writes whose state the current scan may show. The last may be still in flight. */
+  private final List<Write> states = new ArrayList<>();
 
   private final NavigableMap<byte[], KeyValue> items = AtomicPage.newMap();
   private long writes;
@@ -59,6 +92,7 @@ final class AtomicScanClient extends SimClient {
 
   // The current scan.
   private String prefix = PREFIX;
+  private long beganNanos;
   private boolean wantsValues;
 
   /** 0: the Java client asks for whole pages. Otherwise random nodes forward the requests. */
@@ -71,6 +105,7 @@ final class AtomicScanClient extends SimClient {
     writer = CoreDriver.withoutSessions(world, context.endpoint(0));
     reader = CoreDriver.withoutSessions(world, context.endpoint(1));
     link = new AdministratorLink(world);
+    states.add(new Write());
   }
 
   @Override
@@ -80,27 +115,34 @@ final class AtomicScanClient extends SimClient {
   }
 
   private void write() {
-    TreeMap<String, String> next = new TreeMap<>(states.getLast());
+    Write write = new Write();
+    write.keys.putAll(states.getLast().keys);
     Transaction transaction = new Transaction();
     int first = (int) prng.below(TAGS);
-    boolean isAcross = world.newestMap().policy().crossPartitionTransactions() && prng.chance(1, 2);
-    String value = Long.toString(++writes);
-    for (int tag = first; tag <= first + (isAcross ? 1 : 0); tag++) {
+    int last = first + (write.isAcross ? 1 : 0);
+    for (int tag = first; tag <= last; tag++) {
       String counter = counter(tag);
-      String old = next.put(counter, value);
+      Write old = write.keys.put(counter, write);
       Transaction _ =
-          old == null ? transaction.ifAbsent(counter) : transaction.ifValue(counter, old);
+          old == null ? transaction.ifAbsent(counter) : transaction.ifValue(counter, old.value);
     }
-    for (int tag = first; tag <= first + (isAcross ? 1 : 0); tag++) {
-      transaction.put(counter(tag), value);
-      for (int i = 0; i < 2; i++) {
-        String key = counter(tag) + prng.below(KEYS_PER_TAG);
-        boolean deletes = prng.chance(1, 2);
-        next.compute(key, (_, _) -> deletes ? null : value);
-        Transaction _ = deletes ? transaction.delete(key) : transaction.put(key, value);
+    for (int tag = first; tag <= last; tag++) {
+      transaction.put(counter(tag), write.value);
+      boolean expiresAll = write.ttlMillis > 0 && prng.chance(1, 2);
+      for (int i = 0; i < (expiresAll ? KEYS_PER_TAG : 2); i++) {
+        String key = counter(tag) + (expiresAll ? i : prng.below(KEYS_PER_TAG));
+        boolean deletes = !expiresAll && prng.chance(1, 2);
+        write.keys.compute(key, (_, _) -> deletes ? null : write);
+        if (deletes) {
+          transaction.delete(key);
+        } else if (write.ttlMillis == 0) {
+          transaction.put(key, write.value);
+        } else {
+          transaction.put(key, write.value, Duration.ofMillis(write.ttlMillis));
+        }
       }
     }
-    states.add(next);
+    states.add(write);
     isWriting = true;
     repeat(transaction);
   }
@@ -115,6 +157,7 @@ final class AtomicScanClient extends SimClient {
         ClientRequest.transact(transaction),
         outcome -> {
           isWriting = !(outcome instanceof TransactionResult);
+          states.getLast().answeredNanos = isWriting ? Long.MAX_VALUE : nowNanos();
           long meanNanos = isWriting ? SCAN_THINK_NANOS : WRITE_THINK_NANOS;
           later(thinkNanos(prng, meanNanos), isWriting ? () -> repeat(transaction) : this::write);
         });
@@ -123,6 +166,7 @@ final class AtomicScanClient extends SimClient {
   private void scan() {
     states.subList(0, states.size() - (isWriting ? 2 : 1)).clear();
     items.clear();
+    beganNanos = nowNanos();
     prefix = prng.chance(1, 4) ? counter((int) prng.below(TAGS)) : PREFIX;
     wantsValues = prng.chance(3, 4);
     pageKeys = (int) prng.below(4);
@@ -173,16 +217,17 @@ final class AtomicScanClient extends SimClient {
       ask(page.continuation());
       return;
     }
-    List<String> seen = items.values().stream().map(KeyValue::toString).toList();
+    TreeMap<String, KeyValue> seen = new TreeMap<>();
+    items.values().forEach(item -> seen.put(item.keyText(), item));
     boolean mayBeTorn = world.traced(Trace.REFOUNDED) > 0;
-    if (anomaly == null && !mayBeTorn && states.stream().map(this::shown).noneMatch(seen::equals)) {
+    if (anomaly == null && !mayBeTorn && states.stream().noneMatch(state -> shows(seen, state))) {
       anomaly =
           "an atomic scan shows "
-              + seen
+              + seen.values()
               + ", which never held during the "
               + (states.size() - 1)
               + " writes up to "
-              + shown(states.getLast());
+              + states.getLast().keys;
     }
     if (states.size() > 2) {
       world.mark(AtomicScanFeature.OVERTAKEN);
@@ -190,11 +235,32 @@ final class AtomicScanClient extends SimClient {
     think(this::scan);
   }
 
-  private List<String> shown(Map<String, String> state) {
-    return state.keySet().stream()
-        .filter(key -> key.startsWith(prefix))
-        .map(key -> wantsValues ? key + " = " + state.get(key) : key)
-        .toList();
+  /** The keys of one log entry expire together. */
+  private boolean shows(Map<String, KeyValue> seen, Write state) {
+    long earliestNanos = Math.max(beganNanos, state.invokedNanos);
+    Map<String, Boolean> isPresentByValue = new TreeMap<>();
+    int matches = 0;
+    for (String key : state.keys.subMap(prefix, prefix + Character.MAX_VALUE).keySet()) {
+      Write write = Objects.requireNonNull(state.keys.get(key));
+      KeyValue item = seen.get(key);
+      boolean isPresent = item != null;
+      boolean fits =
+          key.endsWith("}")
+              ? isPresent
+              : (isPresent ? !write.hadExpiredAt(earliestNanos) : write.mayHaveExpired())
+                  && (write.isAcross
+                      || isPresentByValue.computeIfAbsent(write.value, _ -> isPresent)
+                          == isPresent);
+      if (!fits || (item != null && wantsValues && !item.text().equals(write.value))) {
+        return false;
+      }
+      matches += isPresent ? 1 : 0;
+    }
+    return matches == seen.size();
+  }
+
+  private long nowNanos() {
+    return world.calendar().latestNanos();
   }
 
   private void think(Runnable action) {
