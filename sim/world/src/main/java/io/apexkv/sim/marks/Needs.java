@@ -44,6 +44,10 @@ public final class Needs {
   /** Keyspaces with history. */
   public static final Predicate<Plan> HISTORY = clients(ExtraWorkload.HISTORY);
 
+  /** Founders that start as those of a real new cluster. */
+  public static final Predicate<Plan> NEW_CLUSTER =
+      clients(ExtraWorkload.NEW_CLUSTER).and(any(FaultKind.UPGRADE).negate());
+
   /** Somebody who takes all the sessions that there may be. */
   public static final Predicate<Plan> HOARDERS = any(FaultKind.HOARD_SESSIONS);
 

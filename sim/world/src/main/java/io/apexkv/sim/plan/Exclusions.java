@@ -19,6 +19,8 @@ public final class Exclusions {
       case CHOSEN_KEYS -> !swarm.hasFewChunks();
       // The usual clients alone must not fill a disk, or liveness could not be required.
       case SMALL_DISKS -> !swarm.has(SwarmOption.CHOSEN_KEYS);
+      // The previous release founds the cluster of an upgrade.
+      case NEW_CLUSTER -> !swarm.has(SwarmOption.UPGRADE);
       default -> true;
     };
   }

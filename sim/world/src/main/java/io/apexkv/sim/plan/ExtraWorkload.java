@@ -50,7 +50,12 @@ public enum ExtraWorkload {
    */
   UNCOMMON_REQUESTS,
   /** Leases have keys in several partitions. It comes with {@link #CROSS_PARTITION}. */
-  LEASES_ACROSS;
+  LEASES_ACROSS,
+  /**
+   * The founders start at the oldest level, and their first map raises it and allows
+   * cross-partition transactions. A separate {@link SwarmOption} enables this.
+   */
+  NEW_CLUSTER;
 
   /** The default for a scenario that names no workloads. */
   public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);
@@ -75,6 +80,9 @@ public enum ExtraWorkload {
     all.addAll(List.of(COST_BUDGET, UNCOMMON_REQUESTS));
     if (Planner.section(new Luck(swarm.seed()), RECEIPTS_SECTION).chance(1, 2)) {
       all.add(RECEIPTS);
+    }
+    if (swarm.has(SwarmOption.NEW_CLUSTER)) {
+      all.add(NEW_CLUSTER);
     }
     Profile profile = swarm.overrides().profile();
     if ((profile == Profile.QUORUM || profile == Profile.QUORUM_MOVES) && prng.chance(3, 4)) {

@@ -212,6 +212,9 @@ final class Focus {
     Optional<List<ExtraWorkload>> workloads = Optional.of(subset(clients, prng));
     List<SwarmOption> wanted = subset(options, prng);
     wanted.addAll(subset(lastOptions, prng));
+    if (prng.chance(SwarmOption.NEW_CLUSTER.percent(), 100)) {
+      wanted.add(SwarmOption.NEW_CLUSTER);
+    }
     return new SwarmConfig(
         seed, wanted, new PlanOverrides(profile, values, kinds, workloads, List.of()));
   }

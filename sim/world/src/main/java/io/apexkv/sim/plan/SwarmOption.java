@@ -47,7 +47,9 @@ public enum SwarmOption {
   /** An operator gives up keys that have no intact copy. */
   SALVAGE(15),
   /** Transactions across partitions, if the plan has several groups. */
-  CROSS_PARTITION(30);
+  CROSS_PARTITION(30),
+  /** The founders start as those of a real new cluster. */
+  NEW_CLUSTER(35);
 
   private final int percent;
 

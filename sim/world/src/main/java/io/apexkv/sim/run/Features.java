@@ -27,6 +27,7 @@ import io.apexkv.sim.feature.scans.AtomicScanFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.tables.LsmFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
+import io.apexkv.sim.feature.upgrades.NewClusterFeature;
 import io.apexkv.sim.feature.upgrades.UpgradeFeature;
 import io.apexkv.sim.feature.users.UserFeature;
 import io.apexkv.sim.feature.validation.DecoderFeature;
@@ -78,6 +79,7 @@ public final class Features {
           RestoreFeature.KIND,
           MembershipFeature.KIND,
           UpgradeFeature.KIND,
+          NewClusterFeature.KIND,
           MemoryCorruptionFeature.KIND,
           CostFeature.KIND,
           SalvageFeature.KIND,

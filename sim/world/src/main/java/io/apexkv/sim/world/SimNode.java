@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.ClusterIdentity;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.HandshakeClaim;
@@ -11,6 +12,7 @@ import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.Needs;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.DatagramNetwork;
 import io.apexkv.sim.network.PeerPort;
@@ -149,12 +151,13 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** Makes its data directory. A server that joins gets the identity of the cluster's map. */
   void format(List<Member> servers, ClusterIdentity identity) {
     members = List.copyOf(servers);
-    // A directory's level rises only in the plans with an upgrade, and after a restore.
-    int level = world.hasUpgrade() ? ClusterLevel.OLDEST : Compatibility.PROGRAM_LEVEL;
+    boolean founds = identity.lineage() == 0 && Needs.NEW_CLUSTER.test(world.plan());
+    int level = founds || world.hasUpgrade() ? ClusterLevel.OLDEST : Compatibility.PROGRAM_LEVEL;
     ByteBuffer file =
         ByteBuffer.wrap(world.factory().format(world.config(this, world.newMemory(this)), level));
-    if (identity.lineage() != 0) {
-      Superblock first = Objects.requireNonNull(SuperblockFile.read(file).newest()).with(identity);
+    if (founds || identity.lineage() != 0) {
+      Superblock first = Objects.requireNonNull(SuperblockFile.read(file).newest());
+      first = founds ? first.with(Superblock.NEW_CLUSTER) : first.with(identity);
       for (long sequence = 1; sequence <= 2; sequence++) {
         first.withSequence(sequence).encode(file, (int) Superblock.slotOffset(sequence));
       }
@@ -185,6 +188,10 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
       Process started = new Process(world, this, lives);
       process = started;
       started.start();
+      Superblock found = Needs.NEW_CLUSTER.test(world.plan()) ? Witnesses.superblock(this) : null;
+      if (found != null && found.awaitsFounding()) {
+        started.admin(AdminOrder.FOUND_WITH_TRANSACTIONS);
+      }
       world.observerOf(this).booted(this);
     }
   }

@@ -34,7 +34,7 @@ import java.util.List;
  */
 public final class UpgradeFeature implements Feature, WorldObserver {
 
-  private static final String NAME = "held-level";
+  static final String NAME = "held-level";
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
   private static final long STEP_NANOS = 20_000_000;
 
