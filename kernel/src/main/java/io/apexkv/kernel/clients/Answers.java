@@ -16,6 +16,9 @@ public final class Answers {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
+  /** An answer of this size is about as long as its refusal would be. */
+  private static final int SHORT_BYTES = 128;
+
   /** What a client gets in the place of long results. */
   static final String NO_ROOM =
       "UNKNOWN: no room for the transaction's results; under a session, send it again";
@@ -130,6 +133,10 @@ public final class Answers {
       ClientFrame.header(buffer(), offset(), answer, 0, node, payloadBytes, to.sequence);
       end(to, PAYLOAD + payloadBytes);
     }
+  }
+
+  private static boolean isLongDirected(Request to, int bytes) {
+    return bytes > SHORT_BYTES && ClientCommand.mayBeDirected(to.command);
   }
 
   private void refuseRead(Request to) {
@@ -250,7 +257,9 @@ public final class Answers {
         PAYLOAD + ClientFrame.payloadBytes(buffer(), offset()) == bytes,
         "an answer is as long as its header says",
         bytes);
-    if (to.forwarded()) {
+    if (to.forwarded() && isLongDirected(to, bytes) && !forwarded.hasRoom(to.peer(), bytes)) {
+      refuseRead(to);
+    } else if (to.forwarded()) {
       forwarded.send(to.peer(), to.answerNumber, buffer(), offset(), bytes);
     } else if (to.ordered()) {
       order.add(to, bytes);

@@ -88,6 +88,11 @@ public final class Request {
     return origin < 0;
   }
 
+  /** Identifies the client's connection, also if a peer has forwarded the request in a stream. */
+  public long connectionKey() {
+    return forwarded() ? (origin << Integer.SIZE) | Integer.toUnsignedLong(stream) : origin;
+  }
+
   /** Whether it came from a client to which answers are sent in the order of its requests. */
   public boolean ordered() {
     return origin > 0 && answerNumber != 0;

@@ -176,13 +176,6 @@ public final class BackupRequests implements CommandHandler {
 
   /** Whether this node takes the request; otherwise it has answered. */
   private boolean serves(Request request) {
-    if (request.forwarded()) {
-      answers.error(request, "UNSUPPORTED: requests for snapshots are not forwarded");
-    } else if (!life.isServing()) {
-      answers.error(request, life.refusal());
-    } else {
-      return true;
-    }
-    return false;
+    return !answers.refuses(request, life.isServing() ? null : life.refusal());
   }
 }

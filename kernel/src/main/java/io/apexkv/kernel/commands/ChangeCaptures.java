@@ -1,10 +1,12 @@
 package io.apexkv.kernel.commands;
 
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.backup.ChangeStream;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
@@ -20,9 +22,18 @@ import java.util.TreeMap;
 /**
  * Copies the changes of this node's replicas into a {@link ChangeStream} for each backup. Followers
  * apply the same changes as leaders, so a capture survives elections. It ends with its connection.
+ *
+ * <p>The connection may be a peer's: see {@link DirectedRequests}. Then each request tells whether
+ * it {@link #CONTINUES} a stream. If it does, it never gets a new one; if not, never an old one.
  */
 final class ChangeCaptures {
+  /** The {@link Request#term} of a forwarded request whose connection has a capture here. */
+  static final long CONTINUES = 1;
+
   private static final int MAX_BACKUPS = 4;
+
+  /** A peer may fail to report that its client has left. */
+  private static final long MAX_IDLE_NANOS = 30_000_000_000L;
 
   /** One replica's changes for one backup. */
   private static final class Capture implements ItemSink {
@@ -56,19 +67,28 @@ final class ChangeCaptures {
   }
 
   /** A connection's stream, and its captures by group. */
-  private record Backup(ChangeStream stream, TreeMap<Long, Capture> captures) {}
+  private record Backup(ChangeStream stream, TreeMap<Long, Capture> captures, long askedNanos) {
+    void stop() {
+      stream.close();
+      captures.values().forEach(Capture::stop);
+      captures.clear();
+    }
+  }
 
   private final Memory memory;
   private final Knobs knobs;
+  private final KernelClock clock;
   private final Admission admission;
   private final Answers answers;
 
-  /** By connection. */
+  /** By {@link Request#connectionKey}. */
   private final LongMap<Backup> backups = new LongMap<>();
 
-  ChangeCaptures(Memory memory, Knobs knobs, Admission admission, Answers answers) {
+  ChangeCaptures(
+      Memory memory, Knobs knobs, KernelClock clock, Admission admission, Answers answers) {
     this.memory = memory;
     this.knobs = knobs;
+    this.clock = clock;
     this.admission = admission;
     this.answers = answers;
   }
@@ -83,8 +103,10 @@ final class ChangeCaptures {
 
   /** Answers CAPTURE_CHANGES. A replica that lags behind a version would be a poor source. */
   void begin(Request request, GroupService group, long minVersion) {
-    Backup backup = backups.get(request.origin);
-    if (!hasState(group)) {
+    Backup backup = backupOf(request);
+    if (backup == null && request.term == CONTINUES) {
+      answers.error(request, "REFUSED: the change stream of this connection has ended");
+    } else if (!hasState(group)) {
       answers.error(request, "BUSY: this node has no loaded replica of group " + group.number());
     } else if (group.version() < minVersion) {
       answers.error(request, "BUSY: this node has not applied entry " + minVersion + " yet");
@@ -94,13 +116,29 @@ final class ChangeCaptures {
       answers.error(request, "REFUSED: this connection already captures group " + group.number());
     } else {
       backup =
-          backup == null ? new Backup(new ChangeStream(memory, knobs), new TreeMap<>()) : backup;
-      backups.put(request.origin, backup);
+          backup == null
+              ? new Backup(new ChangeStream(memory, knobs), new TreeMap<>(), clock.nowNanos())
+              : backup;
+      backups.put(request.connectionKey(), backup);
       Capture capture = new Capture(group, backup.stream);
       backup.captures.put(group.number(), capture);
       group.state().engine().addChangeSink(capture);
       answers.index(request, capture.reportedVersion);
     }
+  }
+
+  private @Nullable Backup backupOf(Request request) {
+    Backup backup = backups.get(request.connectionKey());
+    if (backup != null && request.forwarded() && request.term != CONTINUES) {
+      backup.stop();
+      backups.remove(request.connectionKey());
+      return null;
+    }
+    if (backup != null) {
+      backup = new Backup(backup.stream, backup.captures, clock.nowNanos());
+      backups.put(request.connectionKey(), backup);
+    }
+    return backup;
   }
 
   private int activeBackups() {
@@ -113,7 +151,7 @@ final class ChangeCaptures {
 
   /** Answers FETCH_CHANGES. */
   void fetch(Request request) {
-    Backup backup = backups.get(request.origin);
+    Backup backup = backupOf(request);
     if (backup == null || backup.stream.isClosed()) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
       return;
@@ -131,7 +169,10 @@ final class ChangeCaptures {
       }
     }
     int maxBytes = Math.min(memory.chunkBytes() / 2, ClientFrame.MAX_PAYLOAD_BYTES);
-    int bytes = Math.min(stream.backlogBytes(), maxBytes - ClientFrame.HEADER_BYTES);
+    int wanted = Math.min(stream.backlogBytes(), maxBytes - ClientFrame.HEADER_BYTES);
+    boolean fits =
+        !request.forwarded() || answers.hasRoom(request, ClientFrame.HEADER_BYTES + wanted);
+    int bytes = fits ? wanted : 0;
     answers.encoded(request, ClientAnswer.PIECE, bytes, (out, at) -> stream.take(out, at, bytes));
   }
 
@@ -142,13 +183,14 @@ final class ChangeCaptures {
   void flush() {
     for (int i = backups.first(); i >= 0; i = backups.next(i)) {
       Backup backup = backups.valueAt(i);
-      if (admission.hasLeft(backups.keyAt(i))) {
-        backup.stream.close();
-        backups.remove(backups.keyAt(i));
-      }
-      if (backup.stream.isClosed()) {
-        backup.captures.values().forEach(Capture::stop);
-        backup.captures.clear();
+      long key = backups.keyAt(i);
+      if (key < 0
+          ? clock.nowNanos() - backup.askedNanos > MAX_IDLE_NANOS
+          : admission.hasLeft(key)) {
+        backup.stop();
+        backups.remove(key);
+      } else if (backup.stream.isClosed()) {
+        backup.stop();
       }
     }
   }

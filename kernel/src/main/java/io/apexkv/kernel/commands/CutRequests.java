@@ -21,8 +21,8 @@ import java.util.Objects;
 
 /**
  * Serves the commands that turn a backup's snapshots into a {@linkplain io.apexkv.kernel.backup
- * consistent cut}. They are small, never forwarded and answered at once, so neither backpressure
- * nor the paused writes delay them.
+ * consistent cut}. They are small and answered at once, so neither backpressure nor the paused
+ * writes delay them.
  */
 public final class CutRequests implements CommandHandler {
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
@@ -49,7 +49,7 @@ public final class CutRequests implements CommandHandler {
     this.answers = answers;
     this.routes = routes;
     this.pause = pause;
-    captures = new ChangeCaptures(config.memory(), config.knobs(), admission, answers);
+    captures = new ChangeCaptures(config.memory(), config.knobs(), clock, admission, answers);
   }
 
   @Override
@@ -89,9 +89,9 @@ public final class CutRequests implements CommandHandler {
   }
 
   private void pauseWrites(Request request, long millis) {
-    boolean begins = millis > 0 && pause.begin(clock.nowNanos(), request.origin, millis);
+    boolean begins = millis > 0 && pause.begin(clock.nowNanos(), request.connectionKey(), millis);
     if (millis == 0) {
-      pause.end(request.origin);
+      pause.end(request.connectionKey());
     }
     List<LeaderPosition> rows = new ArrayList<>();
     for (int number = 1; number <= groups; number++) {
@@ -131,8 +131,6 @@ public final class CutRequests implements CommandHandler {
   private boolean serves(Request request, boolean isWellFormed, String format) {
     if (!isWellFormed) {
       answers.error(request, "MALFORMED: " + format);
-    } else if (request.forwarded()) {
-      answers.error(request, "UNSUPPORTED: requests for backups are not forwarded");
     } else if (!life.isServing()) {
       answers.error(request, life.refusal());
     } else {

@@ -29,6 +29,7 @@ import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.txn.ReadCoordinator;
 import io.apexkv.kernel.txn.TxnCoordinator;
 import io.apexkv.kernel.watch.ReadSpan;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -557,9 +558,9 @@ public final class KeyRequests implements CommandHandler {
     if (clauses.isReadOnly()) {
       return null; // the cluster's setting is about writes
     }
-    if (clauses.standsAlone()) {
-      return "REFUSED: GRANT, RENEW and REVOKE take no condition in another partition; give its key"
-          + " the hash tag of the lease's name";
+    if (clauses.indexOf(ClauseKind.REVOKE) >= 0) { // no intent could lock all keys that it deletes
+      return "REFUSED: REVOKE takes no condition in another partition; give its key the hash tag of"
+          + " the lease's name";
     }
     if (!maps.map().policy().crossPartitionTransactions()) {
       return maps.mayBeOutdated()

@@ -13,10 +13,12 @@ import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.state.TxnRecords;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.MemoryDemand;
 import io.apexkv.kernel.txn.TxnCoordinator;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -127,17 +129,18 @@ public final class TxnStepRequests implements CommandHandler {
     int proposalBytes = TxnStep.proposalBytes(frame, entry);
     String problem = part.parse(frame, entry + TxnStep.BODY, bodyBytes - proposalBytes);
     part.attach(proposalBytes);
-    return problem == null && !part.clauses().standsAlone();
+    return problem == null && part.clauses().indexOf(ClauseKind.REVOKE) < 0;
   }
 
   /** Sets the proposal and the growth of the parsed clauses, or answers with an error. */
   private boolean prepare(Request request, GroupService group, ByteBuffer frame, int entry) {
     Engine engine = group.state().engine();
-    if (part.intentBytes() > maxValueBytes) {
+    int maxBytes = TxnRecords.maxBytes(maxValueBytes, maps.allows(FeatureGate.SLICES));
+    if (part.intentBytes() > maxBytes) {
       answers.error(
           request,
           "TOO_LARGE: a cross-partition transaction has at most "
-              + maxValueBytes
+              + maxBytes
               + " bytes for one key, or before level 5 for one partition, this one "
               + part.intentBytes()
               + "; split it");

@@ -4,6 +4,7 @@
  *
  * <pre>
  *   KeyRequests        GET, GET_ITEM, PUT, DEL, CAS, TXN, LONG_TXN, COMMAND, SCAN, READ_INDEX
+ *   DirectedRequests   requests that name another server
  *   KeyspaceRequests   IN_KEYSPACE, GET_KEYSPACES
  *   SessionRequests    OPEN_SESSION, CLOSE_SESSION
  *   WatchService       WATCH, WATCH_MORE, UNWATCH

@@ -17,6 +17,7 @@ import io.apexkv.kernel.commands.CommandHandler;
 import io.apexkv.kernel.commands.ConnectionPermissions;
 import io.apexkv.kernel.commands.CutRequests;
 import io.apexkv.kernel.commands.Descriptions;
+import io.apexkv.kernel.commands.DirectedRequests;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
 import io.apexkv.kernel.commands.LeaseStepRequests;
@@ -59,6 +60,7 @@ final class RequestSubsystem {
   final Backpressure intake;
   final WatchService watches;
   private final CutRequests cuts;
+  private final DirectedRequests directed;
   private final KeyspaceRequests keyspaces;
   final ConnectionPermissions entitlements;
   final Requests requests;
@@ -135,6 +137,7 @@ final class RequestSubsystem {
             maps,
             steps);
     cuts = new CutRequests(config, clock, life, admission, answers, routes, replicas.pause);
+    directed = new DirectedRequests(admission, answers, clients.order, clients.link, steps, maps);
     entitlements = new ConnectionPermissions(users, admission, clients.order, watches);
     clients.forwardAnswers.onLoopback(steps::answered);
     coordinator = new TxnCoordinator(config, node.seed(), clock, life, steps, admission, answers);
@@ -157,6 +160,7 @@ final class RequestSubsystem {
     keyspaces = new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces);
     List<CommandHandler> others =
         List.of(
+            directed,
             new RevisionRequests(limits, answers, maps, routes, keys, replicaReads),
             keyspaces,
             watches,
@@ -248,6 +252,7 @@ final class RequestSubsystem {
     proxies.flush();
     coordinator.flush();
     readCoordinator.flush();
+    directed.flush();
     boolean hadSteps = steps.flush(requests);
     storage.diskSpace.applied(usedBytes);
     storage.lsm.served(usedBytes);

@@ -44,9 +44,13 @@ final class DraftLeases {
   }
 
   /** Prepares a COMMIT. Its vote has promised that the lease has capacity. */
-  void prepareCommit() {
-    prepare(0, 1);
+  void prepareCommit(int flags) {
+    prepare(flags, 1);
     isCommit = true;
+  }
+
+  boolean needsName() {
+    return needsName;
   }
 
   /** Whether the draft is at an earlier log time, after which an outage may have reset TTLs. */

@@ -93,7 +93,11 @@ public record KeySet(
     int code =
         LogEntry.hasClauses(buffer, head) ? ClientCommand.TXN : LogEntry.operation(buffer, head);
     if (code != ClientCommand.TXN_STEP) {
-      return of(code, buffer, head + LogEntry.OPERATION_PARTS, partsBytes);
+      KeySet keys = of(code, buffer, head + LogEntry.OPERATION_PARTS, partsBytes);
+      // A PREPARE locks its key, so it passes no intent.
+      return keys.onlyRenews && LogEntry.isTxnStep(buffer, head)
+          ? new KeySet(keys.keys, null)
+          : keys;
     }
     return TxnStep.step(buffer, head) == LeaseStep.END ? ofRevoked(TxnStep.id(buffer, head)) : NONE;
   }

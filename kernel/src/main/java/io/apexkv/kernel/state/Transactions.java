@@ -90,6 +90,11 @@ final class Transactions implements EntryHandler {
       outcome = entry.notApplied(admission);
     }
     entry.workBytes += draft.workBytes();
+    return runRest(entry, outcome);
+  }
+
+  /** Ends an entry. Returns WAITS if its commit has left keys, and then {@link #finish} follows. */
+  Outcome runRest(CurrentEntry entry, Outcome outcome) {
     boolean isDone = entry.run(rest);
     abandon();
     if (!isDone) {

@@ -95,6 +95,15 @@ public final class TxnRecords {
     this.onRecord = onRecord;
   }
 
+  /**
+   * The limit on a record's value.
+   *
+   * @param hasSlices whether the cluster's level lets it take the space of the longest key too
+   */
+  public static int maxBytes(int maxValueBytes, boolean hasSlices) {
+    return maxValueBytes + (hasSlices ? Items.MAX_KEY_BYTES - HiddenKeys.BYTES : 0);
+  }
+
   public boolean isEmpty() {
     return parts.isEmpty() && decisions.isEmpty();
   }

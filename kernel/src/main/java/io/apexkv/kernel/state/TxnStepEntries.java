@@ -22,6 +22,9 @@ import java.nio.ByteBuffer;
  * Applies the entries of two-phase commit ({@link TxnStep}). COMMIT evaluates its branch at the log
  * time of its PREPARE, on keys that have not changed since, so it does what the vote promised. Only
  * the end of a lease may have moved, so an intent keeps the outcome of each EXPIRE_IF.
+ *
+ * <p>GRANT and RENEW run at the log time of their COMMIT. The intent locks only the lease's name,
+ * so its other keys may have shown that it has expired, and must not return.
  */
 final class TxnStepEntries implements EntryHandler {
 
@@ -86,8 +89,10 @@ final class TxnStepEntries implements EntryHandler {
       if (entry.ticket != Engine.READY) {
         return false;
       }
-      draft.leases().prepareCommit();
-      evaluate(ResultCodes.branchOf(payload.get(TxnStep.BODY)), version, intent.getLong(0));
+      int names = TxnStep.namesLeases(intent, head) ? EntryCodec.NAMES_LEASES : 0;
+      draft.leases().prepareCommit(EntryCodec.flags(entry.buffer, entry.offset) | names);
+      long millis = draft.clauses().standsAlone() ? entry.logTimeMillis() : intent.getLong(0);
+      evaluate(ResultCodes.branchOf(payload.get(TxnStep.BODY)), version, millis);
       if (!transactions.giveToSnapshot(snapshot)) {
         return false;
       }
@@ -119,13 +124,19 @@ final class TxnStepEntries implements EntryHandler {
   public Outcome apply(CurrentEntry entry) {
     Outcome outcome =
         applyStep(entry.version(), entry.buffer.slice(entry.payload(), entry.payloadBytes()));
-    abandon();
     if (outcome == Outcome.RESULTS) {
       entry.workBytes += Math.max(draft.workBytes(), workspace.results.position());
     }
-    return outcome == Outcome.REFUSED
-        ? entry.refuse(ErrorCause.LEASE_ACROSS_PARTITIONS.message())
-        : outcome;
+    return transactions.runRest(
+        entry,
+        outcome == Outcome.REFUSED
+            ? entry.refuse(ErrorCause.LEASE_ACROSS_PARTITIONS.message())
+            : outcome);
+  }
+
+  @Override
+  public Outcome finish(CurrentEntry entry) {
+    return transactions.finish(entry);
   }
 
   /** REFUSED means that a PREPARE below level 5 has met a leased key. */
@@ -179,6 +190,9 @@ final class TxnStepEntries implements EntryHandler {
       if (findLive(i, nowMillis)) {
         expiryMillis = Math.min(expiryMillis, item.expiresAtMillis());
       }
+    }
+    if (clauses.standsAlone() && draft.leases().needsName()) {
+      TxnStep.markNamesLeases(intent, TxnRecords.INTENT_HEAD_BYTES);
     }
     intent.putLong(nowMillis).putLong(leases == 0 ? expiryMillis : Long.MIN_VALUE | leases);
     records.put(TxnRecords.PART, id, intent, version);

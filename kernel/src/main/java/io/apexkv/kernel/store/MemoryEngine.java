@@ -3,6 +3,7 @@ package io.apexkv.kernel.store;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,7 +132,11 @@ public final class MemoryEngine implements Engine {
       int valueOffset,
       int valueLength,
       long index) {
-    checkLengths(keyLength, valueLength);
+    // A transaction's record may take the space of the longest key too.
+    boolean isRecord =
+        valueLength > maxValueBytes && HiddenKeys.isTxnRecord(key, keyOffset, keyLength);
+    int spareBytes = isRecord ? Items.MAX_KEY_BYTES - keyLength : 0;
+    checkLengths(keyLength, valueLength, spareBytes);
     int itemBytes = Items.bytes(keyLength, valueLength);
     long location = locate(keyHash, key, keyOffset, keyLength);
     if (location >= 0) {
@@ -497,9 +502,10 @@ public final class MemoryEngine implements Engine {
     return locate(keyHash, item.buffer(), item.keyOffset(), item.keyLength());
   }
 
-  private void checkLengths(int keyLength, int valueLength) {
+  private void checkLengths(int keyLength, int valueLength, int spareBytes) {
     Check.that(keyLength >= 0 && keyLength <= Items.MAX_KEY_BYTES, "a key fits", keyLength);
-    Check.that(valueLength >= 0 && valueLength <= maxValueBytes, "a value fits", valueLength);
+    Check.that(
+        valueLength >= 0 && valueLength <= maxValueBytes + spareBytes, "a value fits", valueLength);
   }
 
   /** Where the table has the key, or -1. */

@@ -51,6 +51,9 @@ final class PendingTxn {
   /** Whether its user reaches a lease only through the lease's name. */
   boolean namesLeases;
 
+  /** Whether the cluster's level has slices, and their longer records. */
+  boolean maySlice;
+
   long reservedBytes;
 
   /** The participants at which PREPARE queues for locked keys: all or none of a partition. */

@@ -39,13 +39,16 @@ public final class StepCalls {
     }
 
     /** Whether the step may have been applied despite an error. */
-    boolean isInDoubt() {
+    public boolean isInDoubt() {
       return ErrorWord.UNKNOWN.matches(error);
     }
   }
 
   private record Call(
       long group, int leader, long term, long deadlineNanos, Consumer<Reply> callback) {}
+
+  /** The group of a call that is for a server. */
+  private static final long NO_GROUP = -1;
 
   private static final Reply NOT_SENT = Reply.failed("NO_LEADER: the step was not sent");
   private static final Reply NO_ANSWER = Reply.failed("UNKNOWN: the leader did not answer");
@@ -100,6 +103,15 @@ public final class StepCalls {
     }
   }
 
+  /** Sends any request to a peer, whatever it leads, with these fields of a forward. */
+  public void sendTo(int peer, int stream, long term, ByteBuffer frame, Consumer<Reply> callback) {
+    long number = link.takeNumber();
+    inFlight.put(number, new Call(NO_GROUP, peer, term, clock.nowNanos() + timeoutNanos, callback));
+    if (!link.forward(peer, number, stream, term, frame, 0, frame.capacity())) {
+      end(number, NOT_SENT);
+    }
+  }
+
   /** Sends a RELEASE once. If it is lost, the participant's {@link TxnRecovery} asks. */
   void release(long group, long coordinator, long id) {
     send(TxnStep.frame(TxnStep.RELEASE, group, coordinator, id, KeySpan.OPEN), _ -> {});
@@ -145,6 +157,9 @@ public final class StepCalls {
   void expire() {
     fail(
         call -> {
+          if (call.group == NO_GROUP) {
+            return clock.nowNanos() >= call.deadlineNanos;
+          }
           Group raft = groups.get(call.group).raft();
           return clock.nowNanos() >= call.deadlineNanos
               || (raft.view().term() != call.term

@@ -108,6 +108,7 @@ public final class TxnCoordinator {
     }
     PendingTxn txn = new PendingTxn(group, command);
     txn.namesLeases = namesLeases;
+    txn.maySlice = maySlice;
     TxnPlan plan = new TxnPlan(clauses, placement, maySlice ? new Slicer(config) : null);
     int bytes = request.bytes + PARTICIPANT_BYTES * plan.groups.length;
     bytes += CLAUSE_BYTES * Math.max(0, clauses.count() - Clauses.MOST);
@@ -162,7 +163,9 @@ public final class TxnCoordinator {
   /** Returns the error for the client, or null. */
   @Nullable
   String reserveResults(PendingTxn txn, TxnDecision decision) {
-    int maxBytes = config.limits().maxValueBytes() - TxnRecords.RECEIPT_HEAD_BYTES;
+    int maxBytes =
+        TxnRecords.maxBytes(config.limits().maxValueBytes(), txn.maySlice)
+            - TxnRecords.RECEIPT_HEAD_BYTES;
     int bytes = Math.max(decision.resultBytes(), decision.encodedBytes());
     if (bytes > maxBytes) {
       return "TOO_LARGE: a cross-partition transaction returns at most "

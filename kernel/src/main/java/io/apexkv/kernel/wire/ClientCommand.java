@@ -125,4 +125,13 @@ public final class ClientCommand {
   public static final int COUNT_ALL = 0x5B;
 
   private ClientCommand() {}
+
+  /** Whether a command is about one server, and another one may forward it there. */
+  public static boolean mayBeDirected(int command) {
+    return switch (command) {
+      case DESCRIBE, GET_MAP, GET_KEYSPACES, GET_USERS -> true;
+      case SAVE_SNAPSHOT, FETCH_SNAPSHOT, CAPTURE_CHANGES, FETCH_CHANGES, PAUSE_WRITES -> true;
+      default -> false;
+    };
+  }
 }

@@ -58,6 +58,12 @@ public final class ClientFrame {
    */
   public static final int FLAG_PIPELINED = 64;
 
+  /**
+   * Flag of {@linkplain ClientCommand#mayBeDirected some commands}: the request is for the server
+   * in its sender field.
+   */
+  public static final int FLAG_DIRECTED = 128;
+
   /** The flags that only reads of a key may have, and only one of them. */
   public static final int READ_FLAGS = FLAG_REPLICA | FLAG_STALE;
 
@@ -142,6 +148,8 @@ public final class ClientFrame {
                 || command == ClientCommand.DEL
                 || command == ClientCommand.TXN);
     int ownFlags = (mayOmitValue ? FLAG_LENGTH : 0) | (mayBePipelined ? FLAG_PIPELINED : 0);
+    ownFlags |=
+        ClientCommand.mayBeDirected(command) && sender(buffer, offset) != 0 ? FLAG_DIRECTED : 0;
     if ((flags & ~KNOWN_FLAGS & ~ownFlags) != 0) {
       return "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist";
     }
@@ -155,7 +163,7 @@ public final class ClientFrame {
         : null;
   }
 
-  /** The sender's node id, 0 for clients. */
+  /** The sender's node id; in a request 0, or the server of {@link #FLAG_DIRECTED}. */
   public static int sender(ByteBuffer buffer, int offset) {
     return buffer.getShort(offset + SENDER) & 0xFFFF;
   }

@@ -9,6 +9,7 @@ public enum FeatureGate {
   LEASES_ACROSS(ClusterLevel.FIVE, "a lease or lock in a cross-partition transaction"),
   ATOMIC_SCANS(ClusterLevel.FIVE, "an atomic scan"),
   RELAYED_WATCHES(ClusterLevel.FIVE, "a watch without a replica"),
+  DIRECTED_REQUESTS(ClusterLevel.FIVE, "a request for another server"),
   SLICES(ClusterLevel.FIVE, "a write of over 64 clauses across partitions"),
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),
   SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment"),

@@ -69,6 +69,9 @@ public final class TxnStep {
   /** A flag of the frame's header. */
   private static final int FLAG_HAS_LOCKS = 1;
 
+  /** In an intent, a third value of the field {@link #WAITS}. */
+  private static final int NAMES_LEASES = 2;
+
   private TxnStep() {}
 
   /** A request frame. The body and the result fill their buffers. */
@@ -134,6 +137,15 @@ public final class TxnStep {
   /** Whether a vote has seen a key whose lease may expire, which one more byte says. */
   public static boolean dependsOnLease(ByteBuffer vote) {
     return vote.capacity() > 3 * VOTE_ROW_BYTES;
+  }
+
+  /** Notes in an intent that its PREPARE had {@link EntryCodec#NAMES_LEASES}. */
+  public static void markNamesLeases(ByteBuffer intent, int entry) {
+    intent.put(entry + WAITS, (byte) NAMES_LEASES);
+  }
+
+  public static boolean namesLeases(ByteBuffer intent, int entry) {
+    return intent.get(entry + WAITS) == NAMES_LEASES;
   }
 
   public static boolean waits(ByteBuffer buffer, int entry) {

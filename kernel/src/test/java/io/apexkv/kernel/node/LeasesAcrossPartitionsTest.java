@@ -2,19 +2,30 @@ package io.apexkv.kernel.node;
 
 import static io.apexkv.kernel.node.MiniClient.assertBegins;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.MemtableFlushPolicy;
+import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.users.Secret;
+import io.apexkv.kernel.users.UserCodec;
+import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ExpiryCondition;
+import io.apexkv.kernel.wire.Forward;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.LeaseStep;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ResultCodes;
+import io.apexkv.kernel.wire.TxnStep;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -316,10 +327,105 @@ final class LeasesAcrossPartitionsTest {
   }
 
   @Test
+  void aFencedLeaseIsGrantedAndRenewedOnlyByTheHolder() {
+    String fence = "FENCE $1lock #" + version("LOCK $1lock #60000") + "; ";
+    String lease = "LEASE $2l #" + version(fence + "GRANT $2l x #1000") + "; ";
+    run(fence + lease + "PUT_LEASED $2a 1; PUT_LEASED $3a 1");
+    for (int i = 0; i < 6; i++) {
+      cluster.run(400);
+      String guards = i % 2 == 0 ? fence + lease : lease + fence; // the second form is fused
+      assertEquals("THEN done", run(guards + "RENEW $2l #1000"));
+    }
+    assertEquals("THEN 1 1", run("GET $2a; GET $3a"));
+    run("DEL $1lock");
+    assertEquals(run(fence + "PUT $1x 1"), run(fence + lease + "RENEW $2l #9000"));
+    assertEquals(run(fence + "PUT $1x 1"), run(fence + "GRANT $2l x #9000"));
+    cluster.run(2_000);
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void anOutageResetsALeaseThatWasGrantedAcrossPartitions() {
+    run("ABSENT $1x; GRANT $2l x #5000");
+    cluster.run(4_000);
+    cluster.restartAll();
+    cluster.electAll();
+    cluster.run(3_000);
+    assertEquals("THEN x", run("GET $2l"));
+  }
+
+  @Test
+  void aRenewalOfManyKeysTakesSeveralTurns() {
+    run("GRANT $2l x #5000");
+    for (int i = 0; i < 300; i++) {
+      run("LEASE $2l; PUT_LEASED $2key" + i + " " + "v".repeat(500));
+    }
+    cluster.setKnobs(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 4096));
+    assertEquals("THEN done", run("ABSENT $1x; RENEW $2l #60000"));
+    cluster.run(6_000);
+    assertOnlyKeysAreLeft(301);
+    assertEquals("THEN done", run("PRESENT $2l; ABSENT $1x; RENEW $2l #100"));
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void aLimitedUserRenewsOnlyThroughTheName() {
+    Secret token = new Secret(Secret.Kind.TOKEN, "digest");
+    UserTable table =
+        UserTable.OPEN.with(
+            UserTable.OPEN.newUser("w").withRoles(List.of("writer")).withSecrets(List.of(token)));
+    Payload change = new Payload().u64(0).raw(UserCodec.encode(table));
+    assertEquals("OK", clientOfLeader(0).ask(ClientCommand.SET_USERS, change));
+    run("GRANT $2l x #60000");
+    run("LEASE $2l; PUT_LEASED $2a 1");
+    cluster.run(100);
+    MiniServer server = cluster.elect(1);
+    MiniClient writer = new MiniClient(cluster, server, 1 << 20);
+    server.kernel.identified(cluster.now, 1 << 20, new Principal(1, token.id(), 1, false));
+
+    assertEquals("THEN absent", MiniTransaction.run(writer, keys("ABSENT $1x; RENEW $2a #1")));
+    assertEquals("THEN done", MiniTransaction.run(writer, keys("ABSENT $1x; RENEW $2l #9000")));
+    assertEquals("THEN done", run("ABSENT $1x; RENEW $2a #1"));
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void aLateCommitRevivesNoLease() {
+    run("GRANT $2l x #300");
+    run("LEASE $2l; PUT_LEASED $2a 1");
+    cluster.fate = (_, _, frame) -> isCommitFor(2, frame) ? 0 : 1;
+    send(1, "ABSENT $1x; RENEW $2l #60000");
+    cluster.run(500);
+    assertEquals("THEN absent", MiniTransaction.answer(send(2, "GET $2a")));
+    cluster.healAll();
+    assertOnlyKeysAreLeft(0);
+  }
+
+  private static boolean isCommitFor(int group, ByteBuffer frame) {
+    int request = PeerFrame.HEADER_BYTES + Forward.FIXED_BYTES;
+    return PeerFrame.kind(frame, 0) == PeerFrame.FORWARD
+        && ClientFrame.command(frame, request) == ClientCommand.TXN_STEP
+        && frame.getLong(request + ClientFrame.HEADER_BYTES) == group
+        && TxnStep.step(frame, request + TxnStep.ENTRY) == TxnStep.COMMIT;
+  }
+
+  @Test
+  void aPreparedRenewalWaitsForAnIntentThatReadsItsName() {
+    run("GRANT $2l x #9000");
+    MiniClient txn = stall("PUT $1x 1; GET $2l");
+    MiniClient renewal = send(3, "ABSENT $3x; RENEW $2l #9000");
+    cluster.run(20);
+    assertFalse(renewal.hasAnswer());
+    cluster.healAll();
+    assertEquals("THEN #1 x", MiniTransaction.answer(txn));
+    assertEquals("THEN done", MiniTransaction.answer(renewal));
+  }
+
+  @Test
   void clientsReachNoLink() {
     run("GRANT $1l x #9000");
     assertBegins("MALFORMED", run("LEASE $1l; PUT_LEASED $1a 1 #7"));
-    assertBegins("REFUSED: GRANT, RENEW and REVOKE", run("ABSENT $2a; REVOKE $1l"));
+    assertBegins("REFUSED: REVOKE", run("ABSENT $2a; REVOKE $1l"));
     Payload link = new Payload().u32(HiddenKeys.BYTES).raw(HiddenKeys.link(7));
     assertBegins("MALFORMED", operator.client(1).ask(ClientCommand.DEL, link));
   }

@@ -98,7 +98,18 @@ final class MiniClient {
   }
 
   int send(int command, int frameFlags, Payload payload) {
-    ByteBuffer frame = payload.frame(command, frameFlags, ++sequence);
+    return send(payload.frame(command, frameFlags, ++sequence));
+  }
+
+  /** Directs a request to a server. */
+  int sendTo(int target, int command, Payload payload) {
+    ByteBuffer frame = payload.frame(command, 0, ++sequence);
+    int bytes = ClientFrame.payloadBytes(frame, 0);
+    ClientFrame.header(frame, 0, command, ClientFrame.FLAG_DIRECTED, target, bytes, sequence);
+    return send(frame);
+  }
+
+  private int send(ByteBuffer frame) {
     server.kernel.time(cluster.now, server.wallMillis());
     server.kernel.request(cluster.now, connection, frame, 0, frame.capacity());
     return sequence;

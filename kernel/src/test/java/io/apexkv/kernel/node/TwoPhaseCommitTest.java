@@ -16,6 +16,7 @@ import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
@@ -457,10 +458,35 @@ final class TwoPhaseCommitTest {
 
   @Test
   void refusesWhatItsRecordsCannotHold() {
-    String half = "x".repeat(cluster.server(1).config.limits().maxValueBytes() / 2);
-    assertBegins("TOO_LARGE", run("PUT $1 a; PUT $2 " + half + half));
-    assertBegins("THEN", run("PUT $1 " + half + "; PUT $2 " + half));
+    String full = "x".repeat(cluster.server(1).config.limits().maxValueBytes());
+    assertBegins("TOO_LARGE", run("VALUE $2 " + full + "; PUT $1 a; PUT $2 " + full));
+    assertEquals("THEN #1 #" + full.length(), run("PUT $1 a; PUT $2 " + full));
+    assertBegins("THEN", run("PUT $1 " + full + "; PUT $3 a"));
     assertBegins("TOO_LARGE", run("GET $1; GET $2; PUT $3 a"));
+    assertEquals("THEN #1 " + full + " #1", run("PUT $3 b; GET $2; PUT $2 b"));
+    assertOnlyKeysAreLeft(3);
+  }
+
+  @Test
+  void theLongestIntentSurvivesARestart() {
+    int maxBytes = cluster.server(1).config.limits().maxValueBytes();
+    String key = "{" + cluster.keyOf(2, "k") + "}";
+    key += "k".repeat(3998 - key.length());
+    String full = "x".repeat(maxBytes);
+    assertBegins("TOO_LARGE", run("PUT $1 a; PUT " + key + "k " + full));
+    stall("PUT $1 a; PUT " + key + " " + full);
+    MiniServer participant = Objects.requireNonNull(cluster.leader(2));
+    assertEquals(1, participant.keys(2));
+    MiniClient saver = operator.client(participant.node);
+    Payload saving = new Payload().u64(2).u64(participant.kernel.view(2).lastIndex()).u64(3);
+    String offer = "0x" + Integer.toHexString(ClientAnswer.SNAPSHOT);
+    cluster.await(
+        () -> saver.ask(ClientCommand.SAVE_SNAPSHOT, saving).equals(offer), "a snapshot has it");
+    cluster.restart(participant);
+    cluster.healAll();
+    cluster.electAll();
+    cluster.run(3_000);
+    assertBegins("THEN", run("PUT $1 a; PUT " + key + " " + full));
     assertOnlyKeysAreLeft(2);
   }
 

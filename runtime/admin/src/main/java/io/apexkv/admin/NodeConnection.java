@@ -50,7 +50,11 @@ public final class NodeConnection implements AutoCloseable {
   /** It goes before the first request. */
   private final byte[] login;
 
-  NodeConnection(Socket socket, byte[] login) {
+  /** The server that requests are {@linkplain ClientFrame#FLAG_DIRECTED directed} to; or 0. */
+  private final int server;
+
+  NodeConnection(Socket socket, byte[] login, int server) {
+    this.server = server;
     this.login = login;
     this.socket = socket;
   }
@@ -73,7 +77,13 @@ public final class NodeConnection implements AutoCloseable {
     ByteBuffer request = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
     // Without a flag, a 0.3.0 node with --old-clients would give version 1 of its description.
     int flags = command == ClientCommand.DESCRIBE ? ClientFrame.FLAG_REDIRECT : 0;
-    ClientFrame.header(request, 0, command, flags, 0, payload.remaining(), ++sequence);
+    boolean isForLeader =
+        command == ClientCommand.READ_INDEX
+            || command == ClientCommand.SET_USERS
+            || command == ClientCommand.CHANGE_MAP;
+    int target = isForLeader ? 0 : server;
+    flags |= target == 0 ? 0 : ClientFrame.FLAG_DIRECTED;
+    ClientFrame.header(request, 0, command, flags, target, payload.remaining(), ++sequence);
     request.position(ClientFrame.HEADER_BYTES).put(payload.duplicate());
     if (sequence == 1) {
       socket.getOutputStream().write(login);

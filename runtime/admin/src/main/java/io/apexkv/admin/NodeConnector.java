@@ -4,6 +4,7 @@ import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
 import io.apexkv.kernel.base.Nullable;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -21,6 +22,13 @@ public final class NodeConnector {
    */
   public static void configure(Function<String, NodeDialer> dialers) {
     byAddress = dialers;
+  }
+
+  /** Replaces the dialers of some addresses, until the next {@link #configure}. */
+  static void override(Map<String, NodeDialer> dialers) {
+    Function<String, NodeDialer> others = byAddress;
+    byAddress =
+        address -> dialers.containsKey(address) ? dialers.get(address) : others.apply(address);
   }
 
   public static NodeDialer dialer(String address) {

@@ -22,6 +22,8 @@ import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -56,8 +58,14 @@ public final class NodeDialer {
 
   private final boolean allowsPlainText;
 
+  /** The nodes to connect to in place of any address, and the server that they ask; or none. */
+  private record Detour(List<String> gateways, int server) {}
+
+  private final @Nullable Detour detour;
+
   private NodeDialer(@Nullable Supplier<SSLContext> context, @Nullable String serverName) {
-    this(context, serverName, false, "", () -> "", Optional::of, /* allowsPlainText= */ false);
+    this(
+        context, serverName, false, "", () -> "", Optional::of, /* allowsPlainText= */ false, null);
   }
 
   private NodeDialer(
@@ -67,7 +75,9 @@ public final class NodeDialer {
       String user,
       Supplier<String> secret,
       AddressTranslator translator,
-      boolean allowsPlainText) {
+      boolean allowsPlainText,
+      @Nullable Detour detour) {
+    this.detour = detour;
     this.allowsPlainText = allowsPlainText;
     this.prefersPlain = prefersPlain;
     this.translator = translator;
@@ -108,7 +118,8 @@ public final class NodeDialer {
                 "",
                 () -> "",
                 Optional::of,
-                /* allowsPlainText= */ false)
+                /* allowsPlainText= */ false,
+                null)
             : node.outboundIdentity().map(NodeDialer::of).orElse(PLAIN);
     return node.authenticatesPeers() ? dialer : dialer.asMember();
   }
@@ -133,19 +144,42 @@ public final class NodeDialer {
   /** Like {@link #as(String, String)}, with the current secret for each new connection. */
   public NodeDialer as(String newUser, Supplier<String> newSecret) {
     return new NodeDialer(
-        context, serverName, prefersPlain, newUser, newSecret, translator, allowsPlainText);
+        context, serverName, prefersPlain, newUser, newSecret, translator, allowsPlainText, detour);
   }
 
   /** Returns a copy whose sockets and clients connect to translated addresses. */
   public NodeDialer through(AddressTranslator newTranslator) {
     return new NodeDialer(
-        context, serverName, prefersPlain, user, secret, newTranslator, allowsPlainText);
+        context, serverName, prefersPlain, user, secret, newTranslator, allowsPlainText, detour);
   }
 
   /** Returns a copy that sends its secret without TLS also beyond loopback. */
   public NodeDialer allowingPlainText() {
     return new NodeDialer(
-        context, serverName, prefersPlain, user, secret, translator, /* allowsPlainText= */ true);
+        context,
+        serverName,
+        prefersPlain,
+        user,
+        secret,
+        translator,
+        /* allowsPlainText= */ true,
+        detour);
+  }
+
+  /**
+   * Returns a copy whose connections go to the first of these nodes that accepts, and direct their
+   * requests to a server; with 0, to that node itself.
+   */
+  NodeDialer via(List<String> gateways, int server) {
+    return new NodeDialer(
+        context,
+        serverName,
+        prefersPlain,
+        user,
+        secret,
+        translator,
+        allowsPlainText,
+        new Detour(gateways, server));
   }
 
   /** Whether it connects only to loopback addresses, because it has a secret but no TLS. */
@@ -206,18 +240,36 @@ public final class NodeDialer {
   /** Connects to a node. The timeout applies to connecting and to each response. */
   public NodeConnection connection(String address, Duration timeout) throws IOException {
     boolean hasPassword = !user.isEmpty();
-    return new NodeConnection(
-        socket(address, hasPassword ? timeout.plus(PASSWORD_CHECK_TIMEOUT) : timeout), login());
+    Duration limit = hasPassword ? timeout.plus(PASSWORD_CHECK_TIMEOUT) : timeout;
+    if (detour == null) {
+      return new NodeConnection(open(address, limit), login(), 0);
+    }
+    for (Iterator<String> gateways = detour.gateways.iterator(); ; ) {
+      try {
+        return new NodeConnection(open(gateways.next(), limit), login(), detour.server);
+      } catch (IOException failed) {
+        if (!gateways.hasNext()) {
+          throw failed;
+        }
+      }
+    }
   }
 
   /** Opens a socket for any protocol. The timeout applies to connecting and to each read. */
   public Socket socket(String address, Duration timeout) throws IOException {
+    if (detour != null) {
+      throw new ConnectException("only other nodes reach it");
+    }
+    return open(address, timeout);
+  }
+
+  private Socket open(String address, Duration timeout) throws IOException {
     return socket(
         address, timeout, prefersPlain && !requiresTls(address, timeout) ? null : context);
   }
 
   private boolean requiresTls(String address, Duration timeout) throws IOException {
-    try (NodeConnection node = new NodeConnection(socket(address, timeout, null), new byte[0])) {
+    try (NodeConnection node = new NodeConnection(socket(address, timeout, null), new byte[0], 0)) {
       return ErrorCause.TLS_REQUIRED.matches(node.ask(ClientCommand.PING).message());
     } catch (ProtocolException founder) {
       return false; // a node that waits for its cluster answers plain text in every mode

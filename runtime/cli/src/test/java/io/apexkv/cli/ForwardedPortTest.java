@@ -5,17 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.admin.AdminClient;
+import io.apexkv.admin.Gateways;
 import io.apexkv.admin.MapClient;
+import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.admin.NodeDialer;
 import io.apexkv.cli.backup.BackupCommand;
+import io.apexkv.cli.backup.RestoreCommand;
+import io.apexkv.cli.exchange.ExportCommand;
+import io.apexkv.cli.exchange.ImportCommand;
+import io.apexkv.cli.repl.CliCommand;
 import io.apexkv.cli.server.KeyspaceCommand;
+import io.apexkv.cli.users.RoleCommand;
 import io.apexkv.cli.users.UserCommand;
+import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.client.core.Transaction;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.server.node.RunningNode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,7 +38,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +62,9 @@ class ForwardedPortTest {
 
   private final List<RunningNode> nodes = new ArrayList<>();
   private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
   private List<String> addresses = List.of();
+  private String target = "";
   @TempDir private Path directory;
 
   @BeforeEach
@@ -75,9 +93,14 @@ class ForwardedPortTest {
 
   /** Waits for a node whose groups are all as wanted, and forwards the port to it. */
   private void forwardTo(Predicate<GroupStatus> wanted) throws InterruptedException {
+    forwardToNode(groups -> groups.stream().allMatch(wanted));
+  }
+
+  private void forwardToNode(Predicate<List<GroupStatus>> wanted) throws InterruptedException {
     for (int i = 0; ; i++) {
       String address = addresses.get(i % addresses.size());
-      if (new MapClient(List.of(address), LONG).describe().groups().stream().allMatch(wanted)) {
+      if (wanted.test(new MapClient(List.of(address), LONG).describe().groups())) {
+        target = address;
         NodeDialer dialer =
             NodeDialer.PLAIN.through(to -> Optional.of(address).filter(_ -> to.equals(FORWARDED)));
         NodeConnector.configure(_ -> dialer);
@@ -91,20 +114,27 @@ class ForwardedPortTest {
     return group.role() == Role.FOLLOWER && group.leader() != 0;
   }
 
-  /** Bypasses {@link Main}, which would replace the dialer. */
+  /** Bypasses {@link Main}, which would replace the dialer. A ~ is a space within a word. */
   private Object run(Object command, String words) throws Exception {
     CommandLine line = new CommandLine(command);
-    line.setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
-    var parsed = line.parseArgs((words + " --servers " + FORWARDED).split(" ", -1));
+    line.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
+    var parsed =
+        line.parseArgs(
+            Stream.of((words + " --servers " + FORWARDED).split(" ", -1))
+                .map(word -> word.replace('~', ' '))
+                .toArray(String[]::new));
     return parsed.asCommandLineList().getLast().<Callable<?>>getCommand().call();
   }
 
-  private void assertBackupFails(String cause) {
-    Path file = directory.resolve("file");
-    UserMistake mistake =
-        assertThrows(UserMistake.class, () -> run(new BackupCommand(), file + " --timeout 10"));
-    assertTrue(String.valueOf(mistake.getMessage()).contains(cause), mistake::toString);
-    assertFalse(Files.exists(file));
+  /** Returns the command's standard output. */
+  private String succeed(Object command, String words) throws Exception {
+    out.getBuffer().setLength(0);
+    assertEquals(0, run(command, words), () -> out.toString() + err);
+    return out.toString();
+  }
+
+  private String file(String name) {
+    return directory.resolve(name).toString();
   }
 
   @Test
@@ -113,7 +143,7 @@ class ForwardedPortTest {
     forwardTo(ForwardedPortTest::follows);
     assertEquals(0, run(new KeyspaceCommand(), "create a --kind quorum"), out::toString);
     assertEquals(0, run(new KeyspaceCommand(), "create b --kind quorum --sloppy"), out::toString);
-    assertFalse(out.toString().contains("no quorum"), out::toString);
+    assertFalse((out.toString() + err).contains("no quorum"), out::toString);
 
     UserMistake unasked =
         assertThrows(UserMistake.class, () -> run(new KeyspaceCommand(), "drop a"));
@@ -122,28 +152,120 @@ class ForwardedPortTest {
   }
 
   @Test
-  void theNodeBehindThePortConfirmsAChangeOfUsers() throws Exception {
-    start(1, 1);
-    forwardTo(_ -> true);
-    assertEquals(0, run(new UserCommand(), "add anna --role reader"), out::toString);
+  void allServersConfirmAChangeOfUsers() throws Exception {
+    start(3, 1);
+    forwardTo(ForwardedPortTest::follows);
+    succeed(new UserCommand(), "add anna --role reader");
+    succeed(new RoleCommand(), "grant orders WRITE order:");
+
+    RunningNode other = nodes.get(addresses.get(0).equals(target) ? 1 : 0);
+    other.close();
+    UserMistake lags = assertThrows(UserMistake.class, () -> run(new UserCommand(), "remove anna"));
+    String node = "node " + (nodes.indexOf(other) + 1) + " did not confirm";
+    assertTrue(String.valueOf(lags.getMessage()).contains(node), lags::toString);
   }
 
   @Test
-  void aBackupOfOnePartitionNeedsAReplica() throws Exception {
+  void aBackupThroughAServerWithoutReplicas() throws Exception {
     ClusterMap map = start(3, 1);
-    forwardTo(ForwardedPortTest::follows);
-    assertEquals(0, run(new BackupCommand(), directory.resolve("whole").toString()));
-
-    dialDirectly();
     new MapClient(addresses, LONG).setCopies(map, 1);
     forwardTo(group -> group.role() == Role.NO_REPLICA && group.leader() != 0);
-    assertBackupFails("is reachable from here, and it has no replica of group 1");
+    succeed(new CliCommand(), "-c PUT~a~1");
+    assertTrue(succeed(new BackupCommand(), file("backup")).contains("saved 1 key"), out::toString);
+  }
+
+  /** Each group has one replica, so the snapshots, the changes and the cut need all servers. */
+  @Test
+  void aBackupBesideAWriterShowsOneMoment() throws Exception {
+    ClusterMap map = start(3, 4);
+    new MapClient(addresses, LONG).setCopies(map, 1);
+    forwardToNode(groups -> groups.stream().anyMatch(group -> group.role() == Role.NO_REPLICA));
+    Transaction all = new Transaction();
+    IntStream.range(0, 16).forEach(i -> all.increment("counter" + i, 1));
+    AtomicBoolean stops = new AtomicBoolean();
+    try (ApexClient client = ApexClient.builder(target).timeout(LONG).build()) {
+      client.transact(all);
+      client.put("long", "v".repeat(1 << 20));
+      var writer =
+          CompletableFuture.runAsync(
+              () -> {
+                while (!stops.get()) {
+                  client.transact(all);
+                }
+              },
+              Thread::startVirtualThread);
+      try {
+        assertTrue(succeed(new BackupCommand(), file("backup")).contains("one moment"));
+      } finally {
+        stops.set(true);
+        writer.join();
+      }
+    }
+    dialDirectly();
+    stop();
+    nodes.clear();
+
+    Path copy = directory.resolve("copy");
+    CommandLine restore = new CommandLine(new RestoreCommand()).setOut(new PrintWriter(out));
+    assertEquals(0, restore.execute(file("backup"), "--cluster", "5eed2", "--id", "1", "" + copy));
+    List<Member> alone = RunningNode.members(1);
+    nodes.add(RunningNode.start(RunningNode.settings(1, alone, copy)));
+    try (ApexClient client = ApexClient.builder(alone.getFirst().address()).timeout(LONG).build()) {
+      assertEquals(1 << 20, client.get("long").orElseThrow().length());
+      assertEquals(
+          1,
+          IntStream.range(0, 16)
+              .mapToObj(i -> client.get("counter" + i).orElseThrow())
+              .distinct()
+              .count());
+    }
   }
 
   @Test
-  void aCutNeedsAllLeaders() throws Exception {
+  void theOtherServersAreAskedWithTheCallersPermissions() throws Exception {
     start(3, 2);
-    forwardTo(ForwardedPortTest::follows);
-    assertBackupFails("is reachable from here, and it does not lead group");
+    forwardTo(_ -> true);
+    String job = succeed(new UserCommand(), "add job --role backup").strip();
+    String monitor = succeed(new UserCommand(), "add eye --role monitor").strip();
+    succeed(new UserCommand(), "add boss --role admin");
+    NodeDialer anonymous = NodeConnector.dialer(FORWARDED);
+
+    NodeConnector.configure(_ -> anonymous.as("", job));
+    succeed(new BackupCommand(), file("backup"));
+
+    NodeConnector.configure(_ -> anonymous.as("", monitor));
+    Gateways.use(List.of(FORWARDED), LONG);
+    for (int id = 1; id <= 3; id++) {
+      try (NodeConnection node = AdminClient.of(addresses.get(id - 1), LONG).connect()) {
+        assertEquals(id, node.describe().node());
+        for (var refused :
+            List.of(
+                node.ask(ClientCommand.GET_USERS),
+                node.ask(ClientCommand.SAVE_SNAPSHOT, 1, 1, 3),
+                node.ask(ClientCommand.FETCH_SNAPSHOT, 1, 1, 0, 1),
+                node.ask(ClientCommand.CAPTURE_CHANGES, 1, 0),
+                node.ask(ClientCommand.FETCH_CHANGES),
+                node.ask(ClientCommand.PAUSE_WRITES, 1))) {
+          assertTrue(ErrorCause.NOT_ALLOWED.matches(refused.message()), refused.message());
+        }
+      }
+    }
+  }
+
+  /** A sloppy keyspace is complete only if every server has reported its hints. */
+  @Test
+  void aSloppyKeyspaceIsSavedExportedAndImported() throws Exception {
+    start(3, 2);
+    forwardTo(_ -> true);
+    succeed(
+        new KeyspaceCommand(), "create carts --kind quorum --sloppy --copies 2 --write 1 --read 2");
+    succeed(new CliCommand(), "--timeout 60 --keyspace carts -c PUT~ada~1");
+    succeed(new CliCommand(), "-c PUT~a~1");
+    succeed(new BackupCommand(), file("backup") + " --timeout 20");
+    succeed(new ExportCommand(), file("keys.jsonl"));
+    assertTrue(Files.readString(Path.of(file("keys.jsonl"))).contains("ada"));
+    succeed(new CliCommand(), "-c DEL~a");
+    succeed(new ImportCommand(), file("keys.jsonl"));
+    assertEquals("1", succeed(new CliCommand(), "-c GET~a").strip());
   }
 }

@@ -2,11 +2,19 @@ package io.apexkv.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.FencedException;
+import io.apexkv.client.Lease;
+import io.apexkv.client.Lock;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Transaction;
 import io.apexkv.server.protocol.redis.RedisSocket;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A seeded program makes every call of the Java client, Redis and HTTP, in a random order. It gets
@@ -47,6 +57,40 @@ class PartitionsDifferentialTest {
     for (int i = 0; i < one.size(); i++) {
       assertEquals(one.get(i), sixteen.get(i), "call " + i + " of seed " + SEED);
       assertFalse(one.get(i).matches("(?s).*(BUSY|TIMEOUT|UNKNOWN|NO_LEADER).*"), one.get(i));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 16})
+  void aFencedClientHasLeasesAndValuesOfTheFullSize(int partitions) throws Exception {
+    Duration hour = Duration.ofHours(1);
+    String full = "v".repeat(ClientRequest.MAX_VALUE_BYTES);
+    try (NodeWithHttp node = NodeWithHttp.start(folder, 1, partitions);
+        ApexClient client =
+            ApexClient.builder("127.0.0.1:" + node.served().settings().port())
+                .timeout(Duration.ofMinutes(1))
+                .build()) {
+      for (int i = 0; i < 4; i++) {
+        String name = "lease" + i;
+        String key = "{" + name + "}key";
+        Lock lock = client.lock("lock" + i, hour);
+        ApexClient fenced = lock.fenced();
+        try (Lease lease = fenced.lease(name, hour)) {
+          lease.put(key, full);
+          Transaction renewal = lease.transaction().renew(name, hour.multipliedBy(3));
+          assertTrue(fenced.transact(renewal).get(0).found());
+          long millis = client.transact(new Transaction().timeToLive(key)).get(0).number();
+          assertTrue(millis > 2 * hour.toMillis(), millis + " ms");
+
+          fenced.put("plain" + i, full);
+          assertTrue(fenced.getAndSet("plain" + i, "short").orElseThrow().equals(full));
+          lock.close();
+          assertThrows(FencedException.class, () -> fenced.transact(renewal));
+          assertThrows(FencedException.class, () -> fenced.lease(name, hour));
+          assertTrue(client.get(key).orElseThrow().equals(full));
+        }
+        assertTrue(client.get(key).isEmpty());
+      }
     }
   }
 

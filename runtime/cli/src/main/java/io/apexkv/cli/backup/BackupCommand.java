@@ -113,7 +113,7 @@ public final class BackupCommand extends ClusterCommand {
         streams
             ? Path.of(System.getProperty("java.io.tmpdir"), "apex-" + UUID.randomUUID() + ".backup")
             : file;
-    Reachable nodes = servers.reach(dir);
+    Reachable nodes = servers.reach(dir).asGateways();
     Saved saved = save(nodes, target, screen);
     KeyspaceBackup keyspaces = saved.keyspaces;
     long pauseMillis = saved.groups.pauseMillis();
@@ -188,7 +188,6 @@ public final class BackupCommand extends ClusterCommand {
         BackupWriter writer = new BackupWriter(target);
         ProgressLine progress = new ProgressLine(screen)) {
       ClusterMap known = sources.retry("reach a leader of group 1", sources::map);
-      sources.requireReach(maxPauseMillis > 0);
       ClusterMap map = withoutKeyspaces ? ClusterMap.UNKNOWN : known;
       KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, sources, map, timeout, progress);
       ByteBuffer users = UserTableBackup.of(nodes, keyspaces.keyspaces());

@@ -5,9 +5,6 @@ import io.apexkv.admin.ClusterClient;
 import io.apexkv.admin.NodeConnection;
 import io.apexkv.admin.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.client.core.ClusterDescription.GroupStatus;
-import io.apexkv.client.core.ClusterDescription.Role;
-import io.apexkv.console.command.ExitCodes;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.kernel.backup.client.Backup;
 import io.apexkv.kernel.map.ClusterMap;
@@ -34,14 +31,8 @@ final class BackupSources implements AutoCloseable {
     T run() throws SourceFailed, IOException;
   }
 
-  /** So many new connections to the same node show that its address is no load balancer. */
-  private static final int BALANCER_PROBES = 20;
-
   final ClusterClient cluster;
   final Duration timeout;
-
-  /** Whether, in {@link #map}, one address answered, although that node has peers. */
-  private boolean isTunneled;
 
   BackupSources(List<String> addresses, Duration timeout) {
     cluster = ClusterClient.ofIncarnation(addresses);
@@ -78,17 +69,13 @@ final class BackupSources implements AutoCloseable {
    * of group 1 shows that the present node is neither starting nor isolated.
    */
   ClusterMap map() throws SourceFailed {
-    int self = describe().node();
+    describe();
     AnswerFrame index = call(node -> node.ask(ClientCommand.READ_INDEX, 1));
     if (index.code() != ClientAnswer.INDEX) {
       throw new SourceFailed(index.message());
     }
     MapReport newest = call(NodeConnection::map);
-    List<Optional<MapReport>> others = AdminClient.fanOut(cluster.addresses(), this::mapAt);
-    isTunneled =
-        others.stream().filter(Optional::isPresent).count() == 1
-            && newest.connected().stream().anyMatch(peer -> peer != self);
-    for (Optional<MapReport> other : others) {
+    for (Optional<MapReport> other : AdminClient.fanOut(cluster.addresses(), this::mapAt)) {
       if (other.isPresent() && other.get().version() > newest.version()) {
         newest = other.get();
       }
@@ -97,42 +84,6 @@ final class BackupSources implements AutoCloseable {
       throw new SourceFailed("it does not know the cluster map yet");
     }
     return newest.map();
-  }
-
-  /**
-   * Fails if only one node is reachable, and the backup needs another. Retries would not help.
-   *
-   * @param mayPause whether the leaders of several groups must pause their writes
-   */
-  void requireReach(boolean mayPause) throws IOException {
-    ClusterDescription node = retry("reach the cluster", this::describe);
-    boolean needsCut = mayPause && node.groups().size() > 1;
-    for (GroupStatus group : node.groups()) {
-      boolean lacksReplica = group.role() == Role.NO_REPLICA;
-      boolean follows = group.leader() != 0 && group.leader() != node.node();
-      if (isTunneled && (lacksReplica || (needsCut && follows)) && staysAt(node.node())) {
-        throw new UserMistake(
-            ExitCodes.FAILED,
-            "only server %d is reachable from here, and it %s group %d, so no backup was written."
-                .formatted(
-                    node.node(),
-                    lacksReplica ? "has no replica of" : "does not lead",
-                    group.group()),
-            "Run the command where the servers' advertised addresses are reachable, such as on a"
-                + " server. 'apex backup -' writes to standard output, for ssh or kubectl exec.");
-      }
-    }
-  }
-
-  private boolean staysAt(int node) throws IOException {
-    for (int i = 0; i < BALANCER_PROBES; i++) {
-      cluster.close();
-      if (retry("reach the cluster", this::describe).node() != node) {
-        isTunneled = false;
-        return false;
-      }
-    }
-    return true;
   }
 
   private Optional<MapReport> mapAt(String address) {

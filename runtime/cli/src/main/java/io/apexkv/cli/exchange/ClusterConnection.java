@@ -46,6 +46,7 @@ final class ClusterConnection implements AutoCloseable {
 
   /** Replaces the client by one with the current credentials of {@link NodeConnector}. */
   void reconnect() {
+    nodes.asGateways();
     client.close();
     client = NodeConnector.client(nodes.addresses()).timeout(timeout).build();
   }

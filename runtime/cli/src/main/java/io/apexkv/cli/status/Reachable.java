@@ -1,6 +1,7 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.admin.ClusterAffiliation;
+import io.apexkv.admin.Gateways;
 import io.apexkv.admin.NodeProbe;
 import io.apexkv.admin.health.ClusterView;
 import io.apexkv.admin.health.NodeView;
@@ -140,6 +141,14 @@ public final class Reachable {
       }
     }
     return answering;
+  }
+
+  /** From now on, asks the servers whose addresses are out of reach through these nodes. */
+  public Reachable asGateways() {
+    if (files == null) {
+      Gateways.use(answering, ClusterView.PATIENCE);
+    }
+    return this;
   }
 
   /** Addresses "host:port", at least one. */

@@ -43,7 +43,7 @@ abstract class AuthSubcommand extends ClusterCommand {
   @Override
   public final Integer call() throws IOException {
     checkOptions();
-    answering = servers.reach(dir).addresses();
+    answering = servers.reach(dir).asGateways().addresses();
     run(new UserClient(answering));
     return ExitCodes.OK;
   }
@@ -87,8 +87,7 @@ abstract class AuthSubcommand extends ClusterCommand {
       throw new UserMistake(
           LAGS,
           "the change is made, but " + Amounts.numbered("node", nodes) + " did not confirm it.",
-          "Such a node uses the old permissions until it reaches the others. See 'apex status'."
-              + " Through a forwarded port, only the node behind it can confirm.");
+          "Such a node uses the old permissions until it reaches the others. See 'apex status'.");
     }
   }
 

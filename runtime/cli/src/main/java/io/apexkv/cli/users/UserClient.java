@@ -46,15 +46,9 @@ public final class UserClient {
     }
   }
 
-  /**
-   * The servers that must confirm a change. Withheld servers are never contacted.
-   *
-   * @param source the server that has listed them, with the address at which it answered
-   */
+  /** The servers that must confirm a change. Withheld servers are never contacted. */
   private record Servers(
-      List<ClusterDescription.Member> described,
-      List<ClusterDescription.Member> withheld,
-      ClusterDescription.Member source) {}
+      List<ClusterDescription.Member> described, List<ClusterDescription.Member> withheld) {}
 
   private final List<ClusterDescription.Member> members;
   private final ClusterClient cluster;
@@ -86,9 +80,7 @@ public final class UserClient {
       try (cluster) {
         ClusterDescription description = cluster.describe();
         return new Servers(
-            description.members(),
-            WithheldServers.of(description, cluster.connection()),
-            new ClusterDescription.Member(description.node(), cluster.address()));
+            description.members(), WithheldServers.of(description, cluster.connection()));
       } catch (IOException failed) {
         retries.accept(failed.getMessage());
       }
@@ -101,28 +93,8 @@ public final class UserClient {
   }
 
   private NodeResponse ask(String address) {
-    return ask(address, NodeConnection::users);
-  }
-
-  /** The source may be behind a forwarded port, or behind a balancer that picks another server. */
-  private NodeResponse askMember(
-      ClusterDescription.Member member, ClusterDescription.Member source) {
-    NodeResponse direct = ask(member.address());
-    return direct.report() != null || direct.isRefusal() || member.node() != source.node()
-        ? direct
-        : ask(
-            source.address(),
-            node -> {
-              if (node.describe().node() != source.node()) {
-                throw new IOException("another server answers there");
-              }
-              return node.users();
-            });
-  }
-
-  private NodeResponse ask(String address, AdminClient.Request<UserReport> request) {
     try {
-      return new NodeResponse(cluster.callAt(address, READ_TIMEOUT, request), "");
+      return new NodeResponse(cluster.callAt(address, READ_TIMEOUT, NodeConnection::users), "");
     } catch (IOException failed) {
       return new NodeResponse(null, String.valueOf(failed.getMessage()));
     }
@@ -270,8 +242,7 @@ public final class UserClient {
     List<ClusterDescription.Member> lagging = servers.described();
     while (true) {
       List<ClusterDescription.Member> asked = lagging;
-      List<NodeResponse> answers =
-          AdminClient.fanOut(asked, member -> askMember(member, servers.source()));
+      List<NodeResponse> answers = AdminClient.fanOut(asked, member -> ask(member.address()));
       lagging =
           IntStream.range(0, asked.size())
               .filter(i -> !hasPersisted(answers.get(i).report(), version))

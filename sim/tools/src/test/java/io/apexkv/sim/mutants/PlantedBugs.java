@@ -291,7 +291,7 @@ final class PlantedBugs {
   static final List<Edit> STORES_NOTHING_BEYOND_ITS_MEMORY =
       edit(
           "store.MemoryEngine",
-          "    checkLengths(keyLength, valueLength);",
+          "    checkLengths(keyLength, valueLength, spareBytes);",
           "    if (slabs.isOverdrawn()) { return; }");
 
   static final List<Edit> ONLY_NEW_VOTERS_CAMPAIGN =
