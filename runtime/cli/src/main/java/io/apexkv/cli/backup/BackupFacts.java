@@ -5,16 +5,17 @@ import io.apexkv.cli.server.Millis;
 import io.apexkv.console.command.PathOrDashConverter;
 import io.apexkv.console.text.Amounts;
 import io.apexkv.console.text.Facts;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
-import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.SavedKeyspace;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -33,7 +34,10 @@ public final class BackupFacts {
 
   /** What the file has. */
   public static Facts of(BackupFile backup) throws IOException {
-    long historyItems = backup.historyItems();
+    List<Facts> groups = new ArrayList<>();
+    for (SnapshotHeader snapshot : backup.snapshots()) {
+      groups.add(group(snapshot, backup.keys(snapshot)));
+    }
     return new Facts()
         .add("kind", "backup")
         .add("formatVersion", backup.header().version())
@@ -42,16 +46,15 @@ public final class BackupFacts {
         .add("keys", keys(backup))
         .add("bytes", backup.bytes())
         .add("checksum", backup.checksum())
-        .add("groups", backup.snapshots().stream().map(each -> group(each, historyItems)).toList())
+        .add("groups", groups)
         .add("keyspaces", keyspaces(backup.keyspaces()))
         .add("users", users(backup))
-        .add("historyRecords", historyItems)
-        .add("policy", policy(backup));
+        .add("historyRecords", backup.historyItems())
+        .add("policy", policy(backup.header().policy()));
   }
 
   /** Without {@code copies} if the new cluster's default applies. */
-  static Facts policy(BackupFile backup) {
-    Policy policy = backup.header().policy();
+  static Facts policy(@Nullable Policy policy) {
     Facts facts = new Facts().add("known", policy != null);
     if (policy == null) {
       return facts;
@@ -64,10 +67,14 @@ public final class BackupFacts {
         .add("crossPartitionTransactions", policy.crossPartitionTransactions());
   }
 
-  /** Empty if the policy is unknown, or that of a new cluster. */
+  /** Empty if the policy is unknown. */
   static Optional<String> policyLine(BackupFile backup) {
-    return Optional.ofNullable(backup.header().policy())
-        .filter(policy -> !policy.equals(RestoredPolicy.DEFAULT))
+    return policyLine(backup, backup.header().groups());
+  }
+
+  /** The line for a restored cluster with so many groups. */
+  static Optional<String> policyLine(BackupFile backup, int groups) {
+    return Optional.ofNullable(backup.header().policyFor(groups))
         .map(
             policy ->
                 "with the policy: copies %s, dead after %s, cross-partition transactions %s"
@@ -131,11 +138,12 @@ public final class BackupFacts {
 
   /** Such as {@code 3 keys in 1 group (240 B, checksum 1c291ca3)}. */
   static String summary(BackupFile backup) throws IOException {
-    return summary(backup, keys(backup), backup.header().groups());
+    return summary(backup, backup.header().groups());
   }
 
-  /** The summary with the counts of a restored cluster. */
-  static String summary(BackupFile backup, long keys, int groups) throws IOException {
+  /** The summary with the groups of a restored cluster. */
+  static String summary(BackupFile backup, int groups) throws IOException {
+    long keys = keys(backup);
     return "%s in %s (%s, checksum %s)"
         .formatted(
             keys == 0 && backup.historyItems() > 0
@@ -147,16 +155,19 @@ public final class BackupFacts {
   }
 
   static long keys(BackupFile backup) throws IOException {
-    return backup.snapshots().stream().mapToLong(SnapshotHeader::items).sum()
-        - backup.historyItems();
+    long keys = 0;
+    for (SnapshotHeader snapshot : backup.snapshots()) {
+      keys += backup.keys(snapshot);
+    }
+    return keys;
   }
 
-  private static Facts group(SnapshotHeader snapshot, long historyItems) {
+  private static Facts group(SnapshotHeader snapshot, long keys) {
     return new Facts()
         .add("group", snapshot.group())
         .add("index", snapshot.index())
         .add("term", snapshot.term())
-        .add("keys", snapshot.items() - (snapshot.group() == RevisionKeys.GROUP ? historyItems : 0))
+        .add("keys", keys)
         .add("sessions", snapshot.sessions())
         .add("bytes", snapshot.payloadBytes());
   }

@@ -124,9 +124,6 @@ public final class RestoreCommand extends ApexCommand {
 
   private long doneBytes;
 
-  /** Null if the number of groups is unchanged. */
-  private @Nullable PartitionSplit split;
-
   @Override
   public Integer call() throws IOException, StartRefused {
     if (groups != null) {
@@ -244,27 +241,21 @@ public final class RestoreCommand extends ApexCommand {
           progress.showBar(
               doneBytes, allBytes, Amounts.bytes(doneBytes) + " of " + Amounts.bytes(allBytes));
         };
-    if (isSplit(backup)) {
-      split = PartitionSplit.plan(backup, groups(backup), onRead);
-    }
+    PartitionSplit split =
+        isSplit(backup) ? PartitionSplit.plan(backup, groups(backup), onRead) : null;
     return new Restore(
         backup, keyspaces(backup).stream().map(SavedKeyspace::settings).toList(), split, onRead);
-  }
-
-  /** A split drops hidden keys, which the backup's count includes. */
-  private long keys(BackupFile backup) throws IOException {
-    return split == null ? BackupFacts.keys(backup) : split.items() - backup.historyItems();
   }
 
   private List<String> report(BackupFile backup, Path directory, String... lastLines)
       throws IOException {
     List<String> lines = new ArrayList<>();
-    String summary = BackupFacts.summary(backup, keys(backup), groups(backup));
+    String summary = BackupFacts.summary(backup, groups(backup));
     lines.add("restored " + summary + " to " + ClusterFiles.shown(directory));
     BackupFacts.historyLine(backup).ifPresent(lines::add);
     lines.addAll(BackupFacts.keyspaceLines(keyspaces(backup)));
     BackupFacts.userLine(backup).ifPresent(lines::add);
-    BackupFacts.policyLine(backup).ifPresent(lines::add);
+    BackupFacts.policyLine(backup, groups(backup)).ifPresent(lines::add);
     if (isSplit(backup)) {
       lines.add(
           "The backup had "
@@ -296,12 +287,12 @@ public final class RestoreCommand extends ApexCommand {
     return new Facts()
         .add("cluster", newCluster)
         .add("directory", directory)
-        .add("keys", keys(backup))
+        .add("keys", BackupFacts.keys(backup))
         .add("groups", groups(backup))
         .add("checksum", backup.checksum())
         .add("keyspaces", BackupFacts.keyspaces(keyspaces(backup)))
         .add("historyRecords", backup.historyItems())
-        .add("policy", BackupFacts.policy(backup))
+        .add("policy", BackupFacts.policy(backup.header().policyFor(groups(backup))))
         .add("unsavedSettings", unsaved);
   }
 }

@@ -56,9 +56,24 @@ class RestoredSettingsEndToEndTest extends LocalClusterFixture {
     String policy = on("old", "server policy --json").said("Transactions\":false").out();
     backUp("old", "saved");
     on("old", "kill", "all").ended(0);
+    on("split", "restore", file("saved"), "--groups", "4").ended(0).said("transactions off");
     on("new", "restore", file("saved"), "--ports", Ports.someFree(1).toString()).ended(0);
     on("new", "up --memory 128m").ended(0);
     assertEquals(policy, on("new", "server policy --json").out());
+  }
+
+  @Test
+  void aSplitOfOnePartitionAllowsItsTransactions() {
+    String up = "up --memory 128m --groups 1 --cross-partition-transactions=false --ports ";
+    on("old", up + Ports.someFree(1)).ended(0);
+    backUp("old", "saved");
+    on("old", "kill", "all").ended(0);
+    on("same", "restore", file("saved")).ended(0).said("transactions off");
+    on("new", "restore", file("saved"), "--groups", "4", "--ports", Ports.someFree(1).toString())
+        .ended(0)
+        .said("cross-partition transactions on");
+    on("new", "up --memory 128m").ended(0);
+    on("new", "cli", "TXN THEN PUT a 1 AND PUT b 1 AND PUT c 1 AND PUT d 1").ended(0);
   }
 
   /** Returns the commands that the backup names. */

@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.io.Sectors;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.disk.FileWrites;
 import io.apexkv.server.node.StartRefused;
@@ -51,6 +52,9 @@ public final class BackupFile implements Closeable {
     void piece(ByteBuffer piece) throws IOException;
   }
 
+  /** The items of a group that are no client's keys. */
+  private record InternalItems(long history, long hidden) {}
+
   /** What messages call the backup. */
   private final String name;
 
@@ -76,8 +80,8 @@ public final class BackupFile implements Closeable {
 
   private int checksum;
 
-  /** -1 until they are counted. */
-  private long historyItems = -1;
+  /** By group, once it has been read. */
+  private final Map<Long, InternalItems> internalItems = new TreeMap<>();
 
   private BackupFile(String name, FileChannel channel, InputStream unread)
       throws IOException, StartRefused {
@@ -288,27 +292,39 @@ public final class BackupFile implements Closeable {
    * reads that group. If it is damaged, the count is wrong.
    */
   public long historyItems() throws IOException {
-    if (historyItems < 0) {
-      historyItems = countHistoryItems(snapshots.getFirst());
-    }
-    return historyItems;
+    return internalItems(snapshots.getFirst()).history;
   }
 
-  private long countHistoryItems(SnapshotHeader snapshot) throws IOException {
-    int headBytes = Items.HEADER_BYTES + RevisionKeys.PREFIX_BYTES;
-    long count = 0;
+  /** The clients' keys of a group. Like {@link #historyItems}, it reads the group once. */
+  public long keys(SnapshotHeader snapshot) throws IOException {
+    InternalItems internal = internalItems(snapshot);
+    return snapshot.items() - internal.history - internal.hidden;
+  }
+
+  private InternalItems internalItems(SnapshotHeader snapshot) throws IOException {
+    InternalItems counts = internalItems.get(snapshot.group());
+    counts = counts == null ? countInternalItems(snapshot) : counts;
+    internalItems.put(snapshot.group(), counts);
+    return counts;
+  }
+
+  private InternalItems countInternalItems(SnapshotHeader snapshot) throws IOException {
+    int headBytes =
+        Items.HEADER_BYTES + Math.max(RevisionKeys.PREFIX_BYTES, HiddenKeys.PREFIX_BYTES);
+    long history = 0;
+    long hidden = 0;
     for (long done = snapshot.sessionBytes(); done + headBytes <= snapshot.payloadBytes(); ) {
       int bytes = (int) Math.min(PIECE_BYTES, snapshot.payloadBytes() - done);
       ByteBuffer piece = read(payloadOffset(snapshot) + done, bytes);
       for (long first = done; done - first + headBytes <= bytes; ) {
         int at = (int) (done - first);
-        if (RevisionKeys.isReserved(piece, at + Items.HEADER_BYTES, Items.keyLength(piece, at))) {
-          count++;
-        }
+        int key = at + Items.HEADER_BYTES;
+        history += RevisionKeys.isReserved(piece, key, Items.keyLength(piece, at)) ? 1 : 0;
+        hidden += HiddenKeys.isHidden(piece, key, Items.keyLength(piece, at)) ? 1 : 0;
         done += Math.max(Items.HEADER_BYTES, Items.bytes(piece, at));
       }
     }
-    return count;
+    return new InternalItems(history, hidden);
   }
 
   /** The size of the file. */

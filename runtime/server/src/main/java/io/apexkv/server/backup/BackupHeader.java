@@ -64,6 +64,16 @@ public record BackupHeader(
     return usersBytes > 0 ? VERSION_WITH_USERS : keyspaces > 0 ? VERSION_WITH_KEYSPACES : VERSION;
   }
 
+  /**
+   * The policy of a cluster that is restored with so many groups. One partition allows every
+   * transaction, whatever its policy says, so its successors do too.
+   */
+  public @Nullable Policy policyFor(int newGroups) {
+    return policy != null && groups == 1 && newGroups > 1
+        ? policy.withCrossPartitionTransactions()
+        : policy;
+  }
+
   /** Without the checksum that follows. */
   static int bytes(int version) {
     return version == VERSION_WITH_POLICY ? POLICY_AT + POLICY_BYTES : 32 + version * Integer.BYTES;

@@ -128,11 +128,6 @@ public final class PartitionSplit {
     return placement.partitions();
   }
 
-  /** The number of items in all new groups, with those of history keyspaces, and without links. */
-  public long items() {
-    return children.stream().flatMap(List::stream).mapToLong(SnapshotHeader::items).sum() - links;
-  }
-
   /** The snapshots that replace a partition of the backup, ascending by group. */
   List<SnapshotHeader> children(SnapshotHeader parent) {
     return children.get((int) parent.group() - 1);

@@ -67,13 +67,17 @@ public final class Restore {
     if (!settings.isEmpty()) {
       items.add(RestoredKeyspaces.item(settings, SnapshotHeaderBuilder.FIRST));
     }
-    Policy policy = backup.header().policy();
+    Policy policy = backup.header().policyFor(groups());
     if (policy != null && !policy.equals(RestoredPolicy.DEFAULT)) {
       items.add(RestoredPolicy.item(policy, SnapshotHeaderBuilder.FIRST));
     }
     backup
         .users()
         .ifPresent(users -> items.add(UserService.item(users, SnapshotHeaderBuilder.FIRST)));
+  }
+
+  private int groups() {
+    return split == null ? backup.header().groups() : split.groups();
   }
 
   /** The backup's snapshots, and that of group 0 if it has items. */
@@ -116,8 +120,7 @@ public final class Restore {
       targets(source).forEach(target -> terms.add(hardState(target.group(), source)));
     }
     terms.sort(Comparator.comparingLong(Superblock.HardState::group));
-    int groups = split == null ? backup.header().groups() : split.groups();
-    Superblock first = Superblock.restored(cluster, node, groups, terms);
+    Superblock first = Superblock.restored(cluster, node, groups(), terms);
     first = backup.header().policy() == null ? first.with(Superblock.NEW_CLUSTER) : first;
     first = mayHaveLinks() ? first.raisedTo(Compatibility.PROGRAM_LEVEL) : first;
     DataDirectory.format(

@@ -80,7 +80,8 @@ class PartitionSplitTest {
     expected.add(List.of());
     try (BackupFile backup = save()) {
       PartitionSplit split = plan(backup, GROUPS);
-      assertEquals(22, split.items());
+      assertEquals(20, keys(backup));
+      assertEquals(2, backup.historyItems());
       new Restore(backup, List.of(), split, _ -> {}).into(data(), NEW, 1);
     }
     Superblock superblock;
@@ -185,9 +186,13 @@ class PartitionSplitTest {
             String of = isProxy ? "proxy of " + ((item.lease() << 1 >>> 54) + 1) : "lease";
             routed.add((2 + 2 * child) + " " + key + ", " + of);
           });
-      assertEquals(routed.stream().filter(each -> !each.contains("link")).count(), split.items());
+      assertEquals(routed.stream().filter(each -> !each.contains("link")).count(), keys(backup));
     }
     return routed;
+  }
+
+  private static long keys(BackupFile backup) throws IOException {
+    return backup.keys(backup.snapshots().getFirst()) + backup.keys(backup.snapshots().getLast());
   }
 
   private static long hash(String key) {
@@ -201,7 +206,13 @@ class PartitionSplitTest {
     first.add(leased(keyIn(1, "live"), 8, 50_000));
     second.add(leased(keyIn(4, "live"), 8, 50_000));
     try (BackupFile backup = save()) {
-      assertEquals(4, plan(backup, GROUPS).items());
+      PartitionSplit split = plan(backup, GROUPS);
+      assertEquals(
+          4,
+          backup.snapshots().stream()
+              .flatMap(parent -> split.children(parent).stream())
+              .mapToLong(SnapshotHeader::items)
+              .sum());
     }
   }
 

@@ -13,6 +13,9 @@ final class RedisError extends RuntimeException {
   private static final String UNKNOWN = "UNKNOWN ";
   private static final String NOPERM = "NOPERM ";
 
+  /** The end of some of the kernel's errors. A Redis client has no session. */
+  private static final String SESSION_ADVICE = "; under a session, send it again";
+
   private final String line;
 
   /**
@@ -51,7 +54,7 @@ final class RedisError extends RuntimeException {
     }
     ErrorWord word = ErrorWord.of(message);
     if (word == ErrorWord.UNKNOWN) {
-      return unknown(ErrorWord.sentence(message));
+      return unknown(ErrorWord.sentence(message).replace(SESSION_ADVICE, ""));
     }
     return word != null && word.failed() ? failed(message) : unknown(message);
   }

@@ -100,6 +100,13 @@ class RedisCodecTest {
   }
 
   @Test
+  void anUnknownOutcomeHasNoAdviceAboutSessions() {
+    client.receive("INCR a\r\n");
+    client.error("UNKNOWN: the transaction may have committed; under a session, send it again");
+    assertEquals("-UNKNOWN the transaction may have committed\r\n", client.replies());
+  }
+
+  @Test
   void textTellsAnUnknownOutcomeFromAFailure() {
     client.receive("SET a 1\nSET a 2\n");
     client.error("UNKNOWN: lost");
