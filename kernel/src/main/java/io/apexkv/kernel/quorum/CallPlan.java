@@ -62,6 +62,9 @@ final class CallPlan {
     Check.that(
         lists.isMet(partition, call.copies.asked, call.standIns.asked, needed),
         "a call asks enough servers for its quorum");
+    Check.that(
+        needsFew || (lists.old(partition) & lists.reachable & ~call.copies.asked) == 0,
+        "a write goes to each reachable copy, also during a move");
     return true;
   }
 

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.CorruptRange;
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
@@ -157,9 +158,14 @@ public final class LeafRepair {
     }
     boolean needsRecount = !keyspaces(Shelf::hasStaleCounts).isEmpty();
     if (needsRecount) {
-      scan(KeySpan.ALL, 0, registers::correctCounts);
+      scan(KeySpan.ALL, 0, this::recounted);
     }
     return needsRecount;
+  }
+
+  private void recounted(CopyCount all) {
+    registers.correctCounts(all);
+    Check.that(keyspaces(Shelf::hasStaleCounts).isEmpty(), "one recount corrects all keyspaces");
   }
 
   /** Assumes that each suspect value was overwritten by a lost write. */

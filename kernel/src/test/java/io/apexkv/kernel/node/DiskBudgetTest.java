@@ -178,6 +178,7 @@ class DiskBudgetTest {
     DiskBudget budget = node.divide(new DiskBudget(node.limits), 0);
     long missingBytes = budget.missingBytes();
     assertEquals(1, node.divide(budget, missingBytes - 1).missingBytes());
+    assertTrue(budget.isFull());
     assertFalse(node.divide(budget, missingBytes).isFull());
   }
 }

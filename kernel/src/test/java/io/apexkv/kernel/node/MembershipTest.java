@@ -75,6 +75,19 @@ final class MembershipTest {
   }
 
   @Test
+  void aLeavingServerBelievesItsRemovalWithoutProof() {
+    MiniServer leaving = operator.join(1);
+    operator.settle(1);
+    for (int peer = 1; peer <= 3; peer++) { // without a greeting, no peer is a witness
+      leaving.kernel.peerDown(cluster.now, peer);
+      leaving.kernel.peerUp(cluster.now, peer, cluster.server(peer).kernel.bootId());
+      leaving.kernel.sendSpace(cluster.now, peer, MiniCluster.CREDIT);
+    }
+    leave(1, leaving.node);
+    assertEquals(0, leaving.traced("STRANGER"));
+  }
+
+  @Test
   void aClusterThatNeverChangesWritesOneMap() {
     cluster.awaitMap();
     long version = cluster.server(1).kernel.mapVersion();

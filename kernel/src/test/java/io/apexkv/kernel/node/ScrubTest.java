@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.state.PageDigest;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.superblock.Superblock;
 import io.apexkv.kernel.store.wal.ParkedFiles;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -107,6 +111,18 @@ final class ScrubTest {
     assertTrue(follower.kernel.scrubs().demand());
     cluster.await(() -> !follower.kernel.scrubs().demand(), "a queued request");
     cluster.await(() -> follower.kernel.repairs().scrubs() == 2, "both scrubs");
+  }
+
+  /** A client waits until more scrubs have ended than its answer counts. */
+  @Test
+  void theAnswerToAQueuedRequestCountsTheRunningScrub() {
+    write(12);
+    follower.kernel.scrubs().demand();
+    cluster.await(() -> !follower.kernel.scrubs().demand(), "a queued request");
+    MiniClient client = new MiniClient(cluster, follower, 77);
+    client.send(ClientCommand.SCRUB);
+    ByteBuffer payload = client.frame().position(ClientFrame.HEADER_BYTES);
+    assertEquals(1, Objects.requireNonNull(RepairReport.decode(payload)).scrubs().ended());
   }
 
   @Test

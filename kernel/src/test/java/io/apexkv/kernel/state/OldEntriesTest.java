@@ -13,11 +13,14 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.DigestingEngine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LeaseLink;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.LeaseStep;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.RevisionAnswer;
+import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.StringJoiner;
@@ -146,6 +149,17 @@ class OldEntriesTest {
     apply("00000000 00 00 0000 0000000000000001 000000000000186b");
     apply("00000008 00 01 0000 0000000000000002 00000000000186a0 ffffffffffffffff");
     assertState("c=103904 k=109000 l=103904", "1e119ace6aa2ad6d 0");
+  }
+
+  /** The step itself is newer than 0.3.0. */
+  @Test
+  void theProxiesOfSuchALeaseGetTheTimeThatItHasLeft() {
+    apply(GRANT_L);
+    byte[] frame = LeaseStep.frame(LeaseStep.LINK, 1, 0, US_ASCII.encode("l")).array();
+    String step = HexFormat.of().formatHex(frame, TxnStep.ENTRY, frame.length);
+    assertEquals(
+        Outcome.RESULTS, apply("0000001a 01 00 0000 0000000000000001 000000000000186b" + step));
+    assertEquals(10_155 - 6_251, LeaseLink.decode(machine.results(), 0).timeToLiveMillis());
   }
 
   @Test

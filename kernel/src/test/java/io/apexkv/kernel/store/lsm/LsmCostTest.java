@@ -49,6 +49,16 @@ final class LsmCostTest {
   }
 
   @Test
+  void aFlushOfAnIdleNodeWaitsForNoTimer() {
+    for (int i = 0; lsm.fileCount() == 0; i++) {
+      put(key(i), 100, 2 * NOW_MILLIS);
+    }
+    for (; lsm.report().flushedBytes() == 0; lsm.step()) {
+      assertFalse(lsm.isAsleep());
+    }
+  }
+
+  @Test
   void metadataDoesNotNeedTheValue() {
     put(0, 20, LARGE_BYTES, 2 * NOW_MILLIS);
     restart();

@@ -132,6 +132,7 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
   private @Nullable Snapshot saving;
   private boolean wantsSnapshot;
   private boolean isInEntry;
+  private boolean isAsleep;
   private long steps;
   private long appliedIndex;
   private int repairedPages;
@@ -289,6 +290,7 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
     store.activeRepairs().forEach(this::answerRequests);
     advanceSnapshot();
     disk.emit(device);
+    isAsleep = device.pending.isEmpty() && store.nextDeadlineNanos() > time.clock().nowNanos();
     for (int i = device.pending.size() - 1; i >= 0; i--) {
       ModelDisk.Pending operation = device.pending.get(i);
       boolean isRead = operation.kind().equals("read");
@@ -299,6 +301,11 @@ public final class LsmFixture implements SnapshotScheduler, TableSpaceBudget {
         device.complete(i, disk);
       }
     }
+  }
+
+  /** Whether a host would have waited for a timer after the last step. */
+  boolean isAsleep() {
+    return isAsleep;
   }
 
   public long steps() {
