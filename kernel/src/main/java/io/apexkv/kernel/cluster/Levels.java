@@ -174,4 +174,12 @@ public final class Levels implements PeerReceiver {
     }
     return outbox.isUp(server) ? announced : UNKNOWN;
   }
+
+  /** Checks a connected peer's level against the outbox. */
+  void audit(int peer) {
+    Check.that(
+        outbox.isWithheld(peer) == (peerLevels.get(peer) < ClusterLevel.OLDEST),
+        "a peer gets data exactly if its level is known and high enough",
+        peer);
+  }
 }

@@ -269,6 +269,9 @@ public final class RollbackGuard implements PeerGate {
     for (HeardPeer voter : voters) {
       Check.that(find(voter.node()) == voter, "a server is remembered once", voter.node());
       voter.audit();
+      if (outbox.isUp(voter.node()) && !voter.isIgnored()) {
+        levels.audit(voter.node());
+      }
     }
   }
 }

@@ -497,6 +497,7 @@ public final class WatchService implements CommandHandler {
     LongLongMap recounted = new LongLongMap(0);
     int limit = knobs.get(Knob.NODE_WATCHES);
     int total = 0;
+    int unowned = histories.audit();
     for (int i = owners.first(); i >= 0; i = owners.next(i)) {
       Owner each = owners.valueAt(i);
       int sum = 0;
@@ -509,6 +510,8 @@ public final class WatchService implements CommandHandler {
             "polls and feeds have a next round");
         if (watch instanceof RelayedWatch relayed) {
           relayed.audit();
+        } else {
+          unowned--;
         }
       }
       Check.that(!admission.hasLeft(owners.keyAt(i)), "watches end with their connection");
@@ -521,6 +524,7 @@ public final class WatchService implements CommandHandler {
     }
     Check.that(count == total && total <= limit, "a node counts and limits its watches", count);
     Check.that(recounted.hasSameEntries(countsOfShares), "each caller's watches add up");
-    histories.audit();
+    // The converse is false: a watch briefly outlives the history of a dropped replica.
+    Check.that(unowned <= 0, "each cursor belongs to a watch or a feed", unowned);
   }
 }

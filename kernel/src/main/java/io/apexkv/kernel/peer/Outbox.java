@@ -169,6 +169,10 @@ public final class Outbox {
     slotOf(peer).isWithheld = isWithheld;
   }
 
+  public boolean isWithheld(int peer) {
+    return slotOf(peer).isWithheld;
+  }
+
   /** Frames to the peer take this tunnel from now on; with null, the direct link. */
   void route(int peer, @Nullable Tunnel tunnel) {
     Slot slot = addSlot(peer);

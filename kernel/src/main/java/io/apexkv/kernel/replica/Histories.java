@@ -169,16 +169,18 @@ public final class Histories {
     return roundAtNanos;
   }
 
-  /** Checks the read sets, and each group's history against its demand. */
-  public void audit() {
+  /** Checks the read sets, and each history against its demand. Returns the number of cursors. */
+  public int audit() {
     readSets.audit();
+    int cursors = 0;
     for (int i = histories.first(); i >= 0; i = histories.next(i)) {
-      histories.valueAt(i).audit();
+      cursors += histories.valueAt(i).audit();
       Check.that(
           histories.valueAt(i).isRecording() == demands.containsKey(histories.keyAt(i)),
           "a group records exactly while that is demanded");
     }
     Check.that(
         demands.isEmpty() || roundAtNanos <= clock.nowNanos() + ROUND_NANOS, "a round is due");
+    return cursors;
   }
 }

@@ -330,6 +330,7 @@ public final class StateMachine implements EntryMachine {
       return;
     }
     records.audit();
+    Check.that(records.isEmpty() || drafts.mayHaveTxnRecords, "a node with records scans them");
     if (!isChanging()) {
       LeaseLink.audit(engine);
     }

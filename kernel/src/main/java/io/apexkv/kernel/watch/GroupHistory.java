@@ -310,8 +310,8 @@ public final class GroupHistory {
     }
   }
 
-  /** Checks the spans against the ring, and the topics against the watches. */
-  public void audit() {
+  /** Checks the spans against the ring, and the topics against the cursors, which it counts. */
+  public int audit() {
     Check.that(isRecording || watches.isEmpty(), "a watched group records its changes");
     Check.that(
         accountsFor(lastVersion), "the last change is kept, or counts as missing", lastVersion);
@@ -328,5 +328,6 @@ public final class GroupHistory {
       Check.that(topics.has(watch.topic), "a change finds the topic of each watch");
       watch.audit();
     }
+    return watches.size();
   }
 }

@@ -195,6 +195,7 @@ final class RelayedWatchesTest extends OneGroupFixture {
     cluster.kill(relay);
     cluster.run(3_000);
     assertEquals(0, watchesOf(leader));
+    leader.kernel.audit();
   }
 
   @Test

@@ -73,19 +73,21 @@ final class BlockCache {
 
   /** The address of a block, or {@link #NONE}. It is valid until the cache changes. */
   long find(long sequence, int offset) {
-    long address = addresses.get(cacheKey(sequence, offset));
+    long address = peek(sequence, offset);
     if (address == NONE) {
       return NONE;
     }
-    ByteBuffer buffer = buffer(address);
-    if (buffer.getLong((int) address) != sequence) {
-      return NONE;
-    }
     if (ring.size() == 1 || address >>> Integer.SIZE != ring.getLast().number) {
-      buffer.put((int) address + ROUNDS_LEFT, (byte) 1);
+      buffer(address).put((int) address + ROUNDS_LEFT, (byte) 1);
     }
     hits++;
     return address;
+  }
+
+  /** Like {@link #find}, but it counts no hit. */
+  long peek(long sequence, int offset) {
+    long address = addresses.get(cacheKey(sequence, offset));
+    return address != NONE && buffer(address).getLong((int) address) == sequence ? address : NONE;
   }
 
   /** Gives high priority to an index or filter block that was just found. */

@@ -505,7 +505,7 @@ final class LsmEngine extends ForwardingEngine {
     return !isLoading && !(isFlushing && run.number() == history.lastFlushedRun());
   }
 
-  /** Checks the totals against the memtable and the tables. Returns the pinned bytes. */
+  /** Checks the totals and history against the memtable and tables. Returns the pinned bytes. */
   long auditTotals() {
     if (!isLoading && !repair.hasGivenUp() && !versions.isInvalid() && !schema.hasLosses()) {
       ValueRef each = new ValueRef();
@@ -523,6 +523,7 @@ final class LsmEngine extends ForwardingEngine {
       Check.that(
           coldKeys >= 0 && coldBytes >= coldKeys * Items.HEADER_BYTES, "keys add up", coldKeys);
       Check.that(coldBytes <= versions.current().itemBytes(), "the tables have all other keys");
+      history.audit(versions.current(), appliedIndex + 1);
     }
     diskTier.expiry().index().audit();
     return diskTier.pins().bytes();

@@ -549,6 +549,7 @@ public final class LsmStore implements SnapshotListener {
     long pinnedBytes = 0;
     for (GroupSchedule each : groups) {
       each.versions.audit();
+      reads.prefetched().audit(each.versions.current(), budget.cache());
       pinnedBytes += each.engine.auditTotals();
     }
     scheduler.audit(pinnedBytes);

@@ -1,7 +1,9 @@
 package io.apexkv.kernel.store.lsm;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.lsm.sstable.BloomFilter;
 import io.apexkv.kernel.store.lsm.version.LsmVersion;
 
 /**
@@ -32,5 +34,24 @@ final class PrefetchedItems {
       item.set(cache.buffer(address), BlockCache.offset(address) + known.position);
     }
     return address != BlockCache.NONE;
+  }
+
+  /** Checks a version's locations against its tables and the cached blocks. */
+  void audit(LsmVersion version, BlockCache cache) {
+    ValueRef item = new ValueRef();
+    for (int i = 0; i < SLOTS && !version.isEmpty(); i++) {
+      Location known = slots[i];
+      if (known == null || !known.version.equals(version.identity)) {
+        continue;
+      }
+      Check.that(version.find(known.sequence) != null, "a prefetched item's table is live");
+      long address = cache.peek(known.sequence, known.block);
+      if (address != BlockCache.NONE) {
+        item.set(cache.buffer(address), BlockCache.offset(address) + known.position);
+        Check.that(
+            BloomFilter.hash(item.buffer(), item.keyOffset(), item.keyLength()) == known.hash,
+            "a prefetched location leads to its key");
+      }
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.lsm.version;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.store.Items;
 import java.nio.ByteBuffer;
@@ -196,5 +197,20 @@ public final class RunHistory {
 
   private ApplyPosition evictionAt(int offset) {
     return new ApplyPosition(evicted.get(offset), evicted.get(offset + 1));
+  }
+
+  /** Checks the history against the runs, and against the entry that is being applied. */
+  public void audit(LsmVersion version, long nextIndex) {
+    long newest = Math.max(memtableStart, lastTracelessDeletion().ceiling());
+    for (SortedRun run : version.runs()) {
+      long number = run.number();
+      // Otherwise a peer that is too far behind could repair it.
+      Check.that(
+          positions.containsKey(number) || (!isLoaded && forgotten.isAfter(ApplyPosition.START)),
+          "each run has a position, unless its snapshot had no history",
+          number);
+      newest = Math.max(newest, Math.max(startOf(number), positionOf(number).ceiling()));
+    }
+    Check.that(newest <= nextIndex, "the history of runs is not ahead of the log", newest);
   }
 }
