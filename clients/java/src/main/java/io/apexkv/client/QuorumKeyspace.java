@@ -135,8 +135,8 @@ public final class QuorumKeyspace {
   }
 
   /**
-   * The same, but the stream fails unless the keyspace has this id in the cluster map. So it never
-   * continues in a new keyspace of the same name. Nodes of 0.3.0 ignore the id.
+   * Scans the keyspace that has this id in the cluster map, or fails. So the stream never continues
+   * in a new keyspace of the same name. Nodes of 0.3.0 ignore the id.
    */
   public Stream<KeyValue> scan(Scan scan, int id) {
     Function<Scan, Page> read =

@@ -150,7 +150,7 @@ public final class ApexNodeBuilder {
     return this;
   }
 
-  /** The same as {@code crossPartitionTransactions(true)}. */
+  /** Allows cross-partition transactions; short for {@code crossPartitionTransactions(true)}. */
   public ApexNodeBuilder crossPartitionTransactions() {
     return crossPartitionTransactions(true);
   }
