@@ -46,9 +46,6 @@ public final class TransactionEntry {
   /** What a key takes besides its item: its places in the table and in the tree, and padding. */
   private static final int KEY_BYTES = 60;
 
-  /** The bound of the value that an INCR makes. */
-  public static final int COUNTER_BYTES = Decimal.MOST_BYTES;
-
   private static final int LAST_FIELDS_BYTES = 8;
 
   /** The most that is assumed of a value on disk. An entry is padded to what it may return. */
@@ -301,10 +298,9 @@ public final class TransactionEntry {
   }
 
   private int valueBound(int clause, boolean withSlack) {
-    ClauseKind kind = clauses.kind(clause);
-    int own = ownBytes(clause);
-    if (!kind.keepsValue()) {
-      return kind == ClauseKind.INCR ? Math.min(Decimal.MOST_BYTES, maxValueBytes) : own;
+    int own = ownBytes(clauses, clause);
+    if (!clauses.kind(clause).keepsValue()) {
+      return Math.min(own, maxValueBytes);
     }
     int previous = clauses.previous(clause, hashes);
     int stored = storedLengths[clause];
@@ -314,10 +310,13 @@ public final class TransactionEntry {
     return withSlack ? Math.min(bound, maxValueBytes) : bound;
   }
 
-  /** What a clause itself adds to a value. */
-  private int ownBytes(int clause) {
-    boolean isLock = clauses.kind(clause) == ClauseKind.LOCK;
-    return isLock ? LockQueue.GROWTH_BYTES : clauses.valueLength(clause);
+  /** The most bytes that a clause itself adds to a value. */
+  public static int ownBytes(Clauses clauses, int clause) {
+    return switch (clauses.kind(clause)) {
+      case LOCK -> LockQueue.GROWTH_BYTES;
+      case INCR -> Decimal.MOST_BYTES;
+      default -> clauses.valueLength(clause);
+    };
   }
 
   private int resultBytes(int clause) {
@@ -371,7 +370,7 @@ public final class TransactionEntry {
     }
     for (int i = 0; i < clauses.count(); i++) {
       ClauseKind kind = clauses.kind(i);
-      bytes -= kind.stores() && kind.keepsValue() ? bounds[i] - ownBytes(i) : 0;
+      bytes -= kind.stores() && kind.keepsValue() ? bounds[i] - ownBytes(clauses, i) : 0;
     }
     return bytes;
   }

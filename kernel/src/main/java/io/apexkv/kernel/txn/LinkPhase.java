@@ -30,6 +30,7 @@ final class LinkPhase implements PendingTxn.Phase {
   private final Placement placement;
   private final Clauses clauses = new Clauses();
   private final int guard;
+  private final long home;
 
   /** The steps to send at the next tick. */
   private final ArrayDeque<Runnable> unsent = new ArrayDeque<>();
@@ -45,8 +46,9 @@ final class LinkPhase implements PendingTxn.Phase {
     String problem = clauses.parse(copy, 0, copy.capacity(), Integer.MAX_VALUE);
     Check.that(problem == null, "a coordinated transaction is well formed");
     guard = clauses.indexOf(ClauseKind.LEASE);
+    home = clauses.groupOf(guard, placement);
     ByteBuffer name = KeySpan.copyOf(copy, clauses.keyOffset(guard), clauses.keyLength(guard));
-    ByteBuffer link = LeaseStep.frame(LeaseStep.LINK, groupOf(guard), clauses.number(guard), name);
+    ByteBuffer link = LeaseStep.frame(LeaseStep.LINK, home, clauses.number(guard), name);
     unsent.add(() -> send(link, this::linked));
     coordinator.beginAttempt(txn);
   }
@@ -68,15 +70,15 @@ final class LinkPhase implements PendingTxn.Phase {
     long lease = lives ? LeaseLink.leaseOf(proxy) : ENDED;
     for (int i = 0; i < clauses.count(); i++) {
       if (i == guard || clauses.kind(i) == ClauseKind.PUT_LEASED) {
-        long group = groupOf(i);
-        boolean isRemote = lives && group != groupOf(guard);
+        long group = clauses.groupOf(i, placement);
+        boolean isRemote = lives && group != home;
         clauses.buffer().putLong(clauses.numberOffset(i), isRemote ? proxy : lease);
         if (isRemote && awaited.add(group)) {
           send(LeaseStep.frame(LeaseStep.PROXY, group, proxy, reply.payload()), _ -> done(group));
         }
       }
     }
-    done(groupOf(guard));
+    done(home);
   }
 
   private void done(long group) {
@@ -103,10 +105,5 @@ final class LinkPhase implements PendingTxn.Phase {
             coordinator.end(txn, reply.error());
           }
         });
-  }
-
-  private long groupOf(int clause) {
-    return placement.groupOf(
-        clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
   }
 }

@@ -35,7 +35,7 @@ final class ReadPlan {
     places = new Place[clauses.count()];
     TreeMap<Long, List<Integer>> byGroup = new TreeMap<>();
     for (int i = 0; i < places.length; i++) {
-      long group = placement.groupOf(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      long group = clauses.groupOf(i, placement);
       byGroup.computeIfAbsent(group, _ -> new ArrayList<>()).add(i);
     }
     byGroup.forEach(

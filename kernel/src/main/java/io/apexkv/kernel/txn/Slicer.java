@@ -100,8 +100,8 @@ record Slicer(Config config) {
     long valueBytes = 0;
     for (int clause : ofKey) {
       ClauseKind kind = clauses.kind(clause);
-      valueBytes = (kind.keepsValue() ? valueBytes : 0) + clauses.valueLength(clause);
-      valueBytes = kind == ClauseKind.INCR ? TransactionEntry.COUNTER_BYTES : valueBytes;
+      valueBytes =
+          (kind.keepsValue() ? valueBytes : 0) + TransactionEntry.ownBytes(clauses, clause);
       bytes += kind.stores() || kind == ClauseKind.GET ? clauses.keyLength(clause) + valueBytes : 0;
     }
     return bytes;

@@ -53,7 +53,7 @@ final class TxnPlan {
     TreeMap<Long, List<Integer>> byGroup = new TreeMap<>();
     for (int i = 0; i < count; i++) {
       sections[i] = (byte) clauses.section(i);
-      byGroup.computeIfAbsent(groupOf(clauses, i, placement), _ -> new ArrayList<>()).add(i);
+      byGroup.computeIfAbsent(clauses.groupOf(i, placement), _ -> new ArrayList<>()).add(i);
     }
     partitions = byGroup.size();
     List<List<Integer>> slices = new ArrayList<>();
@@ -67,7 +67,7 @@ final class TxnPlan {
     parts = new ByteBuffer[groups.length];
     for (int owner = 0; owner < groups.length; owner++) {
       List<Integer> slice = slices.get(owner);
-      groups[owner] = groupOf(clauses, slice.getFirst(), placement);
+      groups[owner] = clauses.groupOf(slice.getFirst(), placement);
       parts[owner] = clauses.copy(slice);
       for (int position = 0; position < slice.size(); position++) {
         owners[slice.get(position)] = (short) owner;
@@ -83,11 +83,6 @@ final class TxnPlan {
       }
     }
     coordinatorResultBytes = 1 + Math.max(bytes[Clauses.THEN], bytes[Clauses.ELSE]);
-  }
-
-  private static long groupOf(Clauses clauses, int clause, Placement placement) {
-    return placement.groupOf(
-        clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
   }
 
   int clauses() {

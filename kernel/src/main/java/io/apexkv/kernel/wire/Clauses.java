@@ -276,8 +276,12 @@ public final class Clauses {
     long second = secondGroup(placement);
     return second == 0
         ? null
-        : ErrorCause.SEVERAL_PARTITIONS.message(
-            placement.groupOf(buffer, keyOffset(0), keyLength(0)) + " and " + second);
+        : ErrorCause.SEVERAL_PARTITIONS.message(groupOf(0, placement) + " and " + second);
+  }
+
+  /** The group of a clause's key. */
+  public long groupOf(int clause, Placement placement) {
+    return placement.groupOf(buffer, keyOffset(clause), keyLength(clause));
   }
 
   /** The first group of a key that is not the first key's; 0 if there is none. */
@@ -285,9 +289,9 @@ public final class Clauses {
     if (placement.partitions() == 1) {
       return 0;
     }
-    long first = placement.groupOf(buffer, keyOffset(0), keyLength(0));
+    long first = groupOf(0, placement);
     for (int i = 1; i < count; i++) {
-      long group = placement.groupOf(buffer, keyOffset(i), keyLength(i));
+      long group = groupOf(i, placement);
       if (group != first) {
         return group;
       }
