@@ -52,7 +52,9 @@ public record Config(
   /** Most founders of a cluster. */
   public static final int MAX_FOUNDERS = 9;
 
-  /** The config of a founder that holds no level. */
+  /**
+   * The config of a founder that holds no level, keeps all keys in memory and has default knobs.
+   */
   public Config(
       ClusterId cluster,
       int node,
@@ -74,64 +76,8 @@ public record Config(
         durability,
         diskMode,
         false,
-        Compatibility.DEFAULT);
-  }
-
-  /** The config of a node whose keys all stay in memory. */
-  public Config(
-      ClusterId cluster,
-      int node,
-      List<Member> members,
-      int groups,
-      Timing timing,
-      Limits limits,
-      Memory memory,
-      DurabilityMode durability,
-      String diskMode,
-      boolean joined,
-      Compatibility compatibility) {
-    this(
-        cluster,
-        node,
-        members,
-        groups,
-        timing,
-        limits,
-        memory,
-        durability,
-        diskMode,
-        joined,
-        compatibility,
-        MemtableFlushPolicy.NEVER);
-  }
-
-  /** The config of a node with the default knobs. */
-  public Config(
-      ClusterId cluster,
-      int node,
-      List<Member> members,
-      int groups,
-      Timing timing,
-      Limits limits,
-      Memory memory,
-      DurabilityMode durability,
-      String diskMode,
-      boolean joined,
-      Compatibility compatibility,
-      MemtableFlushPolicy spilling) {
-    this(
-        cluster,
-        node,
-        members,
-        groups,
-        timing,
-        limits,
-        memory,
-        durability,
-        diskMode,
-        joined,
-        compatibility,
-        spilling,
+        Compatibility.DEFAULT,
+        MemtableFlushPolicy.NEVER,
         Knobs.DEFAULT);
   }
 

@@ -99,66 +99,22 @@ public record RepairReport(
 
   /** Returns a copy with these LSM statistics. */
   public RepairReport with(LsmStats others) {
-    return new RepairReport(
-        found,
-        repaired,
-        damages,
-        scrubs,
-        laggingPeers,
-        diskHangs,
-        others,
-        ranges,
-        transactions,
-        brokenLinks,
-        disk);
+    return with(others, ranges, transactions, brokenLinks, disk);
   }
 
   /** Returns a copy with these transaction statistics. */
   public RepairReport with(TxnReport others) {
-    return new RepairReport(
-        found,
-        repaired,
-        damages,
-        scrubs,
-        laggingPeers,
-        diskHangs,
-        tables,
-        ranges,
-        others,
-        brokenLinks,
-        disk);
+    return with(tables, ranges, others, brokenLinks, disk);
   }
 
   /** Returns a copy with these broken links. */
   public RepairReport withBrokenLinks(List<BrokenLink> links) {
-    return new RepairReport(
-        found,
-        repaired,
-        damages,
-        scrubs,
-        laggingPeers,
-        diskHangs,
-        tables,
-        ranges,
-        transactions,
-        links,
-        disk);
+    return with(tables, ranges, transactions, links, disk);
   }
 
   /** Returns a copy with this disk usage. */
   public RepairReport withDisk(DiskUsage usage) {
-    return new RepairReport(
-        found,
-        repaired,
-        damages,
-        scrubs,
-        laggingPeers,
-        diskHangs,
-        tables,
-        ranges,
-        transactions,
-        brokenLinks,
-        usage);
+    return with(tables, ranges, transactions, brokenLinks, usage);
   }
 
   /** Returns a copy with as many of these ranges as fit. */
@@ -167,6 +123,15 @@ public record RepairReport(
     for (int bytes = 0; count < all.size() && bytes < MAX_RANGES_BYTES; count++) {
       bytes += all.get(count).bytes();
     }
+    return with(tables, all.subList(0, count), transactions, brokenLinks, disk);
+  }
+
+  private RepairReport with(
+      LsmStats stats,
+      List<CorruptRange> corrupt,
+      TxnReport txns,
+      List<BrokenLink> links,
+      DiskUsage usage) {
     return new RepairReport(
         found,
         repaired,
@@ -174,11 +139,11 @@ public record RepairReport(
         scrubs,
         laggingPeers,
         diskHangs,
-        tables,
-        all.subList(0, count),
-        transactions,
-        brokenLinks,
-        disk);
+        stats,
+        corrupt,
+        txns,
+        links,
+        usage);
   }
 
   /** The number of unrepaired corruptions, including unlisted ones. */

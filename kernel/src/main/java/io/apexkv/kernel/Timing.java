@@ -51,15 +51,9 @@ public record Timing(
     }
   }
 
-  /** Without leases. */
-  public Timing(
-      long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip, long scrubNanos) {
-    this(electionTimeoutNanos, heartbeatNanos, gossip, scrubNanos, ReadLeaseMode.NONE);
-  }
-
-  /** Without scrubs. */
+  /** Without scrubs and leases. */
   public Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip) {
-    this(electionTimeoutNanos, heartbeatNanos, gossip, 0);
+    this(electionTimeoutNanos, heartbeatNanos, gossip, 0, ReadLeaseMode.NONE);
   }
 
   /** Raft's clocks, without gossip. */

@@ -2,7 +2,6 @@ package io.apexkv.maelstrom;
 
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.ClusterId;
-import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.HaltReason;
@@ -82,9 +81,7 @@ final class Server extends DiskHost implements Closeable {
         LIMITS,
         new DirectMemory(CHUNK_BYTES, MEMORY_BYTES),
         DurabilityMode.DURABLE,
-        "a temporary directory",
-        false,
-        Compatibility.DEFAULT);
+        "a temporary directory");
   }
 
   /**

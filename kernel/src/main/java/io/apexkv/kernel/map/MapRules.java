@@ -29,12 +29,7 @@ public final class MapRules {
    * @param map the same object as before if the change was refused or changed nothing
    * @param refusal empty if the change was granted; else what is wrong and what to do, in ASCII
    */
-  public record Verdict(ClusterMap map, String refusal) {
-
-    public boolean isGranted() {
-      return refusal.isEmpty();
-    }
-  }
+  public record Verdict(ClusterMap map, String refusal) {}
 
   private static final int MAX_PORT = 0xFFFF;
 

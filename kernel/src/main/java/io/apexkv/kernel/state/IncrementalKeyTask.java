@@ -26,10 +26,6 @@ final class IncrementalKeyTask {
   private int workBytes;
   private long ticket = Engine.READY;
 
-  IncrementalKeyTask(Engine engine) {
-    this(engine, _ -> true);
-  }
-
   /**
    * @param allowsMore whether another key may follow so many
    */

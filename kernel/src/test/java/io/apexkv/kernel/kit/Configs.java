@@ -4,9 +4,11 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.store.superblock.Superblock;
 import java.nio.ByteBuffer;
@@ -91,7 +93,9 @@ public final class Configs {
         durability,
         config.diskMode(),
         config.joined(),
-        Compatibility.DEFAULT);
+        Compatibility.DEFAULT,
+        MemtableFlushPolicy.NEVER,
+        Knobs.DEFAULT);
   }
 
   /** The superblock file of a server that never ran. */

@@ -125,7 +125,9 @@ final class MiniCluster {
             like.durability(),
             like.diskMode(),
             true,
-            Compatibility.DEFAULT);
+            Compatibility.DEFAULT,
+            MemtableFlushPolicy.NEVER,
+            Knobs.DEFAULT);
     MiniServer server = new MiniServer(this, config, memory, EngineFactory.MEMORY);
     server.files.put(Superblock.FILE, Configs.superblock(config));
     servers = Arrays.copyOf(servers, node);

@@ -57,7 +57,7 @@ final class MapModel implements Liveness.Seen {
   boolean ask(MapChange change) {
     MapRules.Verdict verdict = MapRules.apply(map, change, this);
     map = verdict.map();
-    return verdict.isGranted();
+    return verdict.refusal().isEmpty();
   }
 
   int join(String zone, int virtualNodes) {

@@ -182,13 +182,6 @@ public final class ClusterDiscovery {
     return nodes().stream().flatMap(node -> Stream.ofNullable(node.description())).toList();
   }
 
-  /** The addresses of the nodes that have answered, by id. */
-  public Map<Integer, String> answering() {
-    return nodes().stream()
-        .filter(node -> node.description() != null)
-        .collect(Collectors.toMap(Probed::id, Probed::address));
-  }
-
   /** The highest compatibility level that a node has reported. */
   public OptionalInt level() {
     return nodes().stream()

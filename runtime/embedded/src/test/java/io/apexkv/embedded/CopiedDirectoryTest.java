@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -119,7 +118,10 @@ class CopiedDirectoryTest {
       assertAll(
           () -> assertThrows(ApexException.class, () -> remote.put("k", "stray")),
           () -> assertEquals(Optional.of("original"), originals.getFirst().client().get("k")),
-          () -> assertEquals(Set.of(2, 3), found.answering().keySet()),
+          () ->
+              assertEquals(
+                  List.of(2, 3),
+                  found.descriptions().stream().map(ClusterDescription::node).sorted().toList()),
           () -> assertEquals(old.getFirst(), found.nodes().get(1).address()));
     } finally {
       copies.forEach(ApexNode::close);

@@ -57,12 +57,6 @@ public final class TableTransfers {
     return files.of(group).saved();
   }
 
-  /** Whether that snapshot has a manifest. It may have one, and tombstones, without any table. */
-  public boolean hasManifest(long group) {
-    LsmVersion saved = saved(group);
-    return saved != null && saved.hasManifest();
-  }
-
   /** Whether that snapshot has a table that is known to be corrupt. */
   public boolean isCorrupt(long group) {
     for (SortedRun run : Objects.requireNonNullElse(saved(group), LsmVersion.none()).runs()) {

@@ -72,10 +72,6 @@ final class ConfigFile {
     return config;
   }
 
-  boolean hasEntries() {
-    return !entries.isEmpty();
-  }
-
   /** The values for all nodes, by name. */
   Map<String, SourcedValue> top() {
     return top;

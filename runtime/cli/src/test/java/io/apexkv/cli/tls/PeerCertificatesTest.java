@@ -12,6 +12,7 @@ import io.apexkv.server.tls.PeerPolicy;
 import io.apexkv.server.tls.ServerTls;
 import io.apexkv.server.tls.TlsContexts;
 import io.apexkv.server.tls.TlsIdentity;
+import io.apexkv.server.tls.TlsMode;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
@@ -41,7 +42,9 @@ class PeerCertificatesTest {
 
   private ServerTls tlsOf(TlsIdentity identity) {
     return new ServerTls(
-        new NodeCertificate(identity, List.of(ca.certificate())), PeerPolicy.DEFAULT);
+        new NodeCertificate(identity, List.of(ca.certificate())),
+        PeerPolicy.DEFAULT,
+        TlsMode.REQUIRE);
   }
 
   /** A node's certificate that may also be presented by a caller. */
@@ -111,7 +114,8 @@ class PeerCertificatesTest {
     List<X509Certificate> cas = Stream.of(clientCas).map(TlsIdentity::certificate).toList();
     return new ServerTls(
         new NodeCertificate(serving, List.of(ca.certificate()), dialling),
-        new PeerPolicy(policy, true, () -> cas));
+        new PeerPolicy(policy, true, () -> cas),
+        TlsMode.REQUIRE);
   }
 
   @ParameterizedTest
@@ -201,7 +205,7 @@ class PeerCertificatesTest {
     List<ServerTls> both = new ArrayList<>();
     for (String host : List.of("a", "b")) {
       var own = new NodeCertificate(Certificates.selfSigned(List.of(host), expiry), List.of());
-      both.add(new ServerTls(own, PeerPolicy.DEFAULT));
+      both.add(new ServerTls(own, PeerPolicy.DEFAULT, TlsMode.REQUIRE));
     }
     server = both.getFirst();
     assertTrue(connects(both.getLast(), "a.invalid"));

@@ -187,28 +187,6 @@ public record EtcdAuth(List<User> users, List<Role> roles, boolean isEnabled) {
   }
 
   /**
-   * A copy in which a user, if it exists, has this password.
-   *
-   * @throws IllegalArgumentException if the password is too long for bcrypt
-   */
-  public EtcdAuth withPassword(String name, String password) {
-    if (!Secrets.fitsBcrypt(password)) {
-      throw new IllegalArgumentException("a password has at most 72 bytes");
-    }
-    User.Builder changed =
-        User.newBuilder()
-            .setPassword(
-                ByteString.copyFromUtf8(Secrets.ofBcrypt(password, Secrets.BCRYPT_COST).text()));
-    List<User> all = new ArrayList<>(users);
-    all.replaceAll(
-        user ->
-            user.getName().toStringUtf8().equals(name)
-                ? changed.setName(user.getName()).addAllRoles(user.getRolesList()).build()
-                : user);
-    return new EtcdAuth(all, roles, isEnabled);
-  }
-
-  /**
    * Removes the users and roles of dropped keyspaces, which would fill the table. Users with other
    * roles stay, and so do the roots that own a closed or closing peer port.
    */

@@ -26,6 +26,7 @@ import io.grpc.StatusRuntimeException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -206,14 +207,14 @@ class EtcdAuthTest {
   }
 
   @Test
-  void aLostPasswordMatchesNothingUntilItIsReset() {
+  void aLostPasswordMatchesNothing() {
     assertTrue(Secrets.isPassword(users.user("root").secrets().getFirst(), "pw"));
     assertFalse(Secrets.isPassword(users.user("root").secrets().getFirst(), "other"));
     assertFalse(Secrets.isPassword(users.user("lost").secrets().getFirst(), ""));
     assertEquals(List.of("lost"), saved.lostPasswords());
     assertEquals(
-        List.of("app", "lost", LONG_NAME),
-        saved.withoutPasswords().withPassword("root", "new").lostPasswords());
+        Set.of("app", "lost", LONG_NAME, "root"),
+        Set.copyOf(saved.withoutPasswords().lostPasswords()));
     assertThrows(
         IllegalArgumentException.class,
         () -> new EtcdAuth(List.of(), List.of(), true).applyTo(table, 7));

@@ -6,6 +6,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.Nullable;
@@ -352,7 +353,8 @@ public final class Node {
               diskMode,
               joined,
               settings.compatibility(),
-              settings.spilling());
+              settings.spilling(),
+              Knobs.DEFAULT);
       return new Setup(config, memory);
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new StartRefused(

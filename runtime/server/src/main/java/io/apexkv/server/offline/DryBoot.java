@@ -4,10 +4,12 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
@@ -94,7 +96,9 @@ final class DryBoot {
         DurabilityMode.DURABLE,
         "",
         superblock.has(Superblock.JOINED),
-        Compatibility.DEFAULT);
+        Compatibility.DEFAULT,
+        MemtableFlushPolicy.NEVER,
+        Knobs.DEFAULT);
   }
 
   private static Member member(int node) {

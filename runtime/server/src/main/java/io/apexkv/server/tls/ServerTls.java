@@ -102,13 +102,9 @@ public final class ServerTls {
 
   /**
    * Mutual TLS without a cluster key, as between etcd's peers. It admits only servers: see {@link
-   * PeerTrustManager}. Without a CA it only encrypts, and every caller is anonymous.
+   * PeerTrustManager}. Without a CA it only encrypts, and every caller is anonymous. With {@link
+   * TlsMode#PREFER}, it accepts plain text too, from servers and clients.
    */
-  public ServerTls(NodeCertificate peerCertificate, PeerPolicy policy) {
-    this(peerCertificate, policy, TlsMode.REQUIRE);
-  }
-
-  /** With {@link TlsMode#PREFER}, it accepts plain text too, from servers and clients. */
   public ServerTls(NodeCertificate peerCertificate, PeerPolicy policy, TlsMode mode) {
     peers = mode;
     cluster = null;

@@ -49,7 +49,7 @@ final class Watchdog {
     return await(extraNanos, Thread.ofPlatform().name("seed").daemon().factory(), work);
   }
 
-  /** The same on a daemon thread of this factory. */
+  /** Runs the work under the time limit, on a daemon thread of this factory. */
   static <T> T await(long extraNanos, ThreadFactory threads, Supplier<T> work) {
     long timeoutSeconds =
         Long.getLong(SECONDS, DEFAULT_SECONDS) + TimeUnit.NANOSECONDS.toSeconds(extraNanos);

@@ -36,28 +36,6 @@ public record Mutant(
     Optional<String> scenario,
     Optional<String> rare) {
 
-  /** A mutant of the kernel as it is, for which seeds are enough. */
-  public Mutant(
-      int number,
-      String name,
-      String bug,
-      String rule,
-      List<Edit> edits,
-      Set<FaultFamily> families,
-      Checker checker) {
-    this(
-        number,
-        name,
-        bug,
-        rule,
-        edits,
-        families,
-        checker,
-        List.of(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
   public Mutant {
     edits = List.copyOf(edits);
     families = Set.copyOf(families);
@@ -65,40 +43,6 @@ public record Mutant(
     if (rare.isPresent() && scenario.isEmpty()) {
       throw new IllegalArgumentException(name + " is rare, and so it needs a scenario");
     }
-  }
-
-  /**
-   * The same bug in a kernel that was changed before. That one must pass wherever a kill counts: it
-   * takes the place of the kernel as it is.
-   */
-  public Mutant on(Edit... changes) {
-    return new Mutant(
-        number, name, bug, rule, edits, families, checker, List.of(changes), scenario, rare);
-  }
-
-  /** The same bug, that has to die in a directed scenario besides. */
-  public Mutant alsoIn(String directedScenario) {
-    return new Mutant(
-        number,
-        name,
-        bug,
-        rule,
-        edits,
-        families,
-        checker,
-        ground,
-        Optional.of(directedScenario),
-        rare);
-  }
-
-  /**
-   * The same bug, that seeds hardly ever bring to light: if they don't, its scenario alone does.
-   *
-   * @param why as a sentence; an honest effort came before it
-   */
-  public Mutant rareSince(String why) {
-    return new Mutant(
-        number, name, bug, rule, edits, families, checker, ground, scenario, Optional.of(why));
   }
 
   /** Its ground, and then the bug. */

@@ -65,7 +65,7 @@ class CampaignMinimumTest {
       marks.put(path.label(), marked);
     }
     RunResult result =
-        new RunResult(
+        ExampleResults.of(
             PLAN, null, 1, 1, 1, writes, reads, 0, 0, leaders, 100, ok, undecided, faults, marks);
     return CoverageThresholds.missing(times(seeds, result, counted));
   }
@@ -190,7 +190,7 @@ class CampaignMinimumTest {
       Plan plan = Features.plan(profile.config(seed));
       Totals one =
           Totals.of(
-              new RunResult(
+              ExampleResults.of(
                   plan, null, 1, 1, 1, 1, 1, 0, 0, 1, 1, 1, false, new TreeMap<>(), marks),
               Features.MARKS);
       one.countProfile(profile);
@@ -209,7 +209,7 @@ class CampaignMinimumTest {
   void talliesSayHowManySeedsEnabledAndHitAMarkTheRarestFirst() {
     SortedMap<String, Long> marks = new TreeMap<>(Map.of(RarePath.LEADER.label(), 7L));
     RunResult result =
-        new RunResult(PLAN, null, 1, 1, 1, 1, 1, 0, 0, 1, 1, 1, false, new TreeMap<>(), marks);
+        ExampleResults.of(PLAN, null, 1, 1, 1, 1, 1, 0, 0, 1, 1, 1, false, new TreeMap<>(), marks);
     Totals totals = times(2, result, List.of(RarePath.LEADER, new Closed(true)));
     assertEquals(
         List.of("closed 2 0 0", "leader 2 2 14"),

@@ -3,6 +3,7 @@ package io.apexkv.sim.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.sim.campaign.ExampleResults;
 import io.apexkv.sim.campaign.SeedQueue;
 import io.apexkv.sim.campaign.SeedSet;
 import io.apexkv.sim.campaign.Totals;
@@ -30,7 +31,7 @@ class CampaignProgressTest {
     nowNanos += seconds * SECOND;
     RunResult.Failure failure = passed ? null : new RunResult.Failure("durability", "lost", 1, 2);
     RunResult result =
-        new RunResult(
+        ExampleResults.of(
             Features.plan(5),
             failure,
             0,

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.sim.mutants.ExampleMutants;
 import io.apexkv.sim.mutants.HuntResult;
 import io.apexkv.sim.mutants.Kill;
 import io.apexkv.sim.mutants.Mutant;
@@ -121,10 +122,10 @@ class MutantsCommandTest {
   /** A mutant that survives its seeds, and whose scenario ends as told. */
   private static MutantsCommand.Hunter survivor(boolean rare, boolean diesInScenario) {
     return (mutant, ranges, jobs, progress) -> {
-      Mutant told = mutant.alsoIn("figure-8");
+      Mutant told = ExampleMutants.alsoIn(mutant, "figure-8");
       HuntResult seeds =
           verdict(
-              rare ? told.rareSince("It takes <three> elections.") : told,
+              rare ? ExampleMutants.rareSince(told, "It takes <three> elections.") : told,
               ranges,
               Optional.empty(),
               Optional.empty(),

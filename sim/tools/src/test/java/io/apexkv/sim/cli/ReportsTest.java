@@ -8,6 +8,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.campaign.BuildIdentity;
 import io.apexkv.sim.campaign.CampaignSummary;
 import io.apexkv.sim.campaign.CoverageThresholds;
+import io.apexkv.sim.campaign.ExampleResults;
 import io.apexkv.sim.campaign.FailedSeed;
 import io.apexkv.sim.campaign.KernelWork;
 import io.apexkv.sim.campaign.PlanOptions;
@@ -28,7 +29,7 @@ class ReportsTest {
 
   private static RunResult result(
       long seed, RunResult.@Nullable Failure failure, boolean undecided) {
-    return new RunResult(
+    return ExampleResults.of(
         Features.plan(seed),
         failure,
         0,

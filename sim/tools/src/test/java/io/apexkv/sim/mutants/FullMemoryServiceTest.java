@@ -39,10 +39,27 @@ class FullMemoryServiceTest {
                 }));
   }
 
+  /** A copy whose liveness phase takes all of its time. */
+  private static Plan withWholeLiveness(Plan plan) {
+    return new Plan(
+        plan.seed(),
+        plan.cluster(),
+        plan.shapes(),
+        plan.workload(),
+        plan.enabled(),
+        plan.faults(),
+        plan.safetyNanos(),
+        plan.livenessNanos(),
+        plan.core(),
+        plan.outsiders(),
+        plan.strikes(),
+        0);
+  }
+
   @Test
   void theKernelServesWhatNeedsNoRoomAndTakesWritesWhenThereIsRoomAgain() {
     Plan plan = PathSearch.reaching(VARIANT, RarePath.MEMORY_FULL.label()).plan();
-    RunResult result = PathSearch.passing(plan.withWholeLiveness());
+    RunResult result = PathSearch.passing(withWholeLiveness(plan));
     assertTrue(result.marks().containsKey(RarePath.MEMORY_FULL.label()), "memory was full");
     assertTrue(result.livenessOperations() > 100, () -> result.livenessOperations() + " counted");
     assertTrue(4 * result.livenessOk() > 3 * result.livenessOperations());

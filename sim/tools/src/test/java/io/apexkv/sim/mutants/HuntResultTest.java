@@ -82,7 +82,7 @@ class HuntResultTest {
 
   @Test
   void whoHasAScenarioDiesThereOfTheSameChecker() {
-    Mutant rare = MUTANT.alsoIn("figure-8");
+    Mutant rare = ExampleMutants.alsoIn(MUTANT, "figure-8");
     assertTrue(verdict(rare, Optional.of(failed(0, "durability")), 1).isKilled());
     assertFalse(verdict(rare, Optional.of(failed(0, "convergence")), 1).isKilled());
     assertFalse(verdict(rare, Optional.of(new SeedResult(0, "", "", 0)), 1).isKilled());
@@ -90,7 +90,9 @@ class HuntResultTest {
 
   @Test
   void aRareMutantMaySurviveSeedsIfItDiesInItsScenario() {
-    Mutant rare = MUTANT.alsoIn("figure-8").rareSince("It takes three elections.");
+    Mutant rare =
+        ExampleMutants.rareSince(
+            ExampleMutants.alsoIn(MUTANT, "figure-8"), "It takes three elections.");
     Optional<SeedResult> dies = Optional.of(failed(0, "durability"));
     HuntResult byScenario = verdict(rare, dies, 0);
     assertTrue(byScenario.isKilled() && byScenario.isKilledByScenarioAlone());
@@ -106,7 +108,7 @@ class HuntResultTest {
 
   @Test
   void aMutantThatIsNotDeclaredRareHasToDieOfSeeds() {
-    Mutant usual = MUTANT.alsoIn("figure-8");
+    Mutant usual = ExampleMutants.alsoIn(MUTANT, "figure-8");
     assertFalse(verdict(usual, Optional.of(failed(0, "durability")), 0).isKilled());
   }
 
@@ -124,7 +126,7 @@ class HuntResultTest {
         new HuntResult(MUTANT, List.of(kill), 50, Optional.empty(), Optional.empty());
     assertFalse(verdict.isKilled());
     assertEquals(5, verdict.sick().orElseThrow().seed());
-    Mutant grounded = MUTANT.on(MUTANT.edits().getFirst());
+    Mutant grounded = ExampleMutants.on(MUTANT, MUTANT.edits().getFirst());
     HuntResult onGround =
         new HuntResult(grounded, List.of(kill), 50, Optional.empty(), Optional.empty());
     assertTrue(onGround.isKilled(), "the ground may be broken, where it is not the kill counts");

@@ -36,8 +36,8 @@ class HuntTest {
   }
 
   private static Mutant mutant(Edit edit, Checker checker) {
-    return new Mutant(
-        99, "toy", "A bug.", "A rule.", List.of(edit), Set.of(FaultFamily.CRASH), checker);
+    return ExampleMutants.of(
+        99, "toy", "A bug.", "A rule.", edit, Set.of(FaultFamily.CRASH), checker);
   }
 
   @Test
@@ -65,7 +65,8 @@ class HuntTest {
     Edit harmless =
         new Edit("io.apexkv.kernel.raft.Group", "package io", "/* the same */package io");
     Mutant none =
-        mutant(harmless, Checker.LEADER_COMPLETENESS).alsoIn("figure-8-older-entry-overwritten");
+        ExampleMutants.alsoIn(
+            mutant(harmless, Checker.LEADER_COMPLETENESS), "figure-8-older-entry-overwritten");
     HuntResult verdict = hunt(none, new Ranges(1, 1));
     assertFalse(verdict.diesInScenario());
     assertTrue(verdict.scenario().orElseThrow().passed());
@@ -93,10 +94,11 @@ class HuntTest {
   void whatTheGroundDiesOfIsNoKill() throws Exception {
     Mutant onItself = Mutants.find("10").orElseThrow();
     Mutant harmless =
-        mutant(
+        ExampleMutants.on(
+            mutant(
                 new Edit("io.apexkv.kernel.raft.Group", "package io", "/* the same */package io"),
-                Checker.DURABILITY)
-            .on(onItself.edits().getFirst());
+                Checker.DURABILITY),
+            onItself.edits().getFirst());
     HuntResult verdict = hunt(harmless, new Ranges(1, 4));
     assertFalse(verdict.isKilled(), "the ground alone is broken, the mutant adds nothing");
     assertTrue(verdict.median().sick().isPresent());

@@ -47,12 +47,12 @@ class MutantCatalogTest {
       """;
 
   private static final Mutant FLAT =
-      new Mutant(
+      ExampleMutants.of(
           7,
           "flat",
           "The door has no height.",
           "Doors open.",
-          List.of(new Edit("Door", "width;\n\n  int height;", "size;")),
+          new Edit("Door", "width;\n\n  int height;", "size;"),
           Set.of(FaultFamily.CRASH, FaultFamily.POWER_LOSS),
           Checker.DURABILITY);
 

@@ -86,7 +86,9 @@ class MutantsTest {
       mutant.rare().ifPresent(why -> assertTrue(why.endsWith("."), why));
     }
     Mutant withoutScenario = Mutants.find("10").orElseThrow();
-    assertThrows(IllegalArgumentException.class, () -> withoutScenario.rareSince("It is rare."));
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> ExampleMutants.rareSince(withoutScenario, "It is rare."));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.checker.history.HistoryBuilder;
 import io.apexkv.checker.linearizability.Anomaly;
+import io.apexkv.sim.campaign.ExampleResults;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -126,7 +127,7 @@ class StoryTest {
 
   private static RunResult failed() {
     RunResult.Failure failure = new RunResult.Failure("linearizable", "no order", 9, 20 * MILLI);
-    return new RunResult(
+    return ExampleResults.of(
         Features.plan(SwarmConfig.of(5)),
         failure,
         0,

@@ -36,7 +36,7 @@ class GoldenScenariosTest {
   @ParameterizedTest
   @MethodSource("names")
   void goesAsItSays(String name) {
-    ScenarioResult result = Scenarios.run(read(name), KernelSubject.FACTORY);
+    ScenarioResult result = Scenarios.run(read(name), KernelSubject.FACTORY, Set.of());
     assertEquals(null, result.failure());
     assertEquals(
         ScenarioFiles.goldenTrace(name).orElse("there is none: ./apex scenario --update"),

@@ -11,6 +11,7 @@ import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -195,7 +196,8 @@ class ScenarioFuzzTest {
   void whatIsUnderstoodRunsToAVerdict(@ForAll("mutatedScripts") String text) {
     Scenario scenario = read(text);
     if (scenario != null && scenario.isScript()) {
-      ScenarioResult.Failure failure = Scenarios.run(scenario, KernelSubject.FACTORY).failure();
+      ScenarioResult.Failure failure =
+          Scenarios.run(scenario, KernelSubject.FACTORY, Set.of()).failure();
       String check = failure == null ? "" : failure.check();
       assertNotEquals("exception", check, () -> text + failure);
     }

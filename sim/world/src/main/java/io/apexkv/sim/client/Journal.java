@@ -65,12 +65,7 @@ public final class Journal {
     listener = newListener;
   }
 
-  /** Operations invoked from now on count for the liveness floor. */
-  public void beginCounting() {
-    beginCounting(() -> false);
-  }
-
-  /** The same, except for values that are not stored while there is no room for them. */
+  /** From now on, operations count for the liveness floor, except values that find no space. */
   public void beginCounting(BooleanSupplier lacksRoomNow) {
     lacksRoom = lacksRoomNow;
     countedFrom = history.size();

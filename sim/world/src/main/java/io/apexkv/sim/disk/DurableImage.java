@@ -2,7 +2,6 @@ package io.apexkv.sim.disk;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Memory;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /** What would be left on a node's disk if it lost power now and lost everything in flight. */
@@ -21,9 +20,6 @@ public interface DurableImage {
 
   /** Size of a file in bytes, or -1 if it does not exist. */
   long sizeBytes(FileId file);
-
-  /** Copies durable bytes of a file that exists into a buffer. */
-  void read(FileId file, long offset, ByteBuffer buffer, int target, int length);
 
   /**
    * The durable page that begins at an offset of a file that exists. Nobody changes its bytes: a

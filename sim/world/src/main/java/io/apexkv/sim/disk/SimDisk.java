@@ -383,7 +383,7 @@ public final class SimDisk implements DurableImage {
     return found == null || !found.entryDurable ? -1 : found.sizeBytes();
   }
 
-  @Override
+  /** Copies durable bytes of a file that exists into a buffer. */
   public void read(FileId file, long offset, ByteBuffer buffer, int target, int length) {
     SimFile found = Objects.requireNonNull(files.get(file), "an image is read where a file is");
     found.readDurable(offset, buffer, target, length);

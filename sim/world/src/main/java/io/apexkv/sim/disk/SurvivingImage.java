@@ -1,7 +1,6 @@
 package io.apexkv.sim.disk;
 
 import io.apexkv.kernel.FileId;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -35,14 +34,6 @@ final class SurvivingImage implements DurableImage {
           case WAL, SUPERBLOCK, BALLAST, TABLE -> false;
         };
     return isGone ? -1 : bytes;
-  }
-
-  @Override
-  public void read(FileId file, long offset, ByteBuffer buffer, int target, int length) {
-    for (int i = 0; i < length; i++) {
-      int within = (int) ((offset + i) % PAGE_BYTES);
-      buffer.put(target + i, page(file, offset + i - within)[within]);
-    }
   }
 
   @Override

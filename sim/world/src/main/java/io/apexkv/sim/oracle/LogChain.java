@@ -84,11 +84,6 @@ public final class LogChain {
     add(term, hashAt(last + 1L, term, entryChecksum));
   }
 
-  /** Whether the entry at an index, which is in the log, is this one. */
-  boolean isAt(long index, long term, long entryChecksum) {
-    return hash(index) == hashAt(index, term, entryChecksum);
-  }
-
   private long hashAt(long index, long term, long entryChecksum) {
     return Streams.draw(hash(index - 1), 0, entryChecksum, term, index);
   }

@@ -131,23 +131,6 @@ public record Plan(
     return with(shapes, enabled, faults, newSafetyNanos, newLivenessNanos, core, strikes);
   }
 
-  /** The same plan, whose liveness phase takes all of its time. */
-  public Plan withWholeLiveness() {
-    return new Plan(
-        seed,
-        cluster,
-        shapes,
-        workload,
-        enabled,
-        faults,
-        safetyNanos,
-        livenessNanos,
-        core,
-        outsiders,
-        strikes,
-        0);
-  }
-
   /** The same plan without the faults of some kinds. */
   public Plan without(List<FaultKind> kinds) {
     List<Fault> kept = new ArrayList<>();

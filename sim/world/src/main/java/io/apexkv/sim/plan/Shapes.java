@@ -31,22 +31,6 @@ public record Shapes(
     LossShape loss,
     int farPerMillion) {
 
-  /** The same shapes, where what a fault strikes is spread in another one. */
-  public Shapes withLoss(LossShape other) {
-    return new Shapes(
-        peerLink,
-        clientLink,
-        disk,
-        batchDelay,
-        batchWork,
-        batchInputs,
-        creditBytes,
-        resetPerMillion,
-        batches,
-        other,
-        farPerMillion);
-  }
-
   /** The same shapes, where no delay has a tail or is long for its link. */
   public Shapes withoutTails() {
     return new Shapes(

@@ -50,44 +50,6 @@ public record RunResult(
     SortedMap<String, Long> met,
     SortedMap<String, Long> idle) {
 
-  /** The result of a run without features. */
-  public RunResult(
-      Plan plan,
-      @Nullable Failure failure,
-      long traceHash,
-      long events,
-      long simulatedNanos,
-      long acknowledgedWrites,
-      long acknowledgedReads,
-      long failed,
-      long unknown,
-      long leaderTerms,
-      long livenessOperations,
-      long livenessOk,
-      boolean undecided,
-      SortedMap<String, Long> injected,
-      SortedMap<String, Long> marks) {
-    this(
-        plan,
-        failure,
-        traceHash,
-        events,
-        simulatedNanos,
-        acknowledgedWrites,
-        acknowledgedReads,
-        failed,
-        unknown,
-        leaderTerms,
-        livenessOperations,
-        livenessOk,
-        undecided,
-        injected,
-        marks,
-        marks,
-        new TreeMap<>(),
-        new TreeMap<>());
-  }
-
   /**
    * What went wrong.
    *
@@ -128,6 +90,9 @@ public record RunResult(
         0,
         0,
         false,
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>());
   }

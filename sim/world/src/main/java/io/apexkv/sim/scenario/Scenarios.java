@@ -7,17 +7,11 @@ import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.world.SubjectFactory;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Runs scenarios. */
 public final class Scenarios {
 
   private Scenarios() {}
-
-  /** Runs one with every check on. */
-  public static ScenarioResult run(Scenario scenario, SubjectFactory factory) {
-    return run(scenario, factory, new TreeSet<>());
-  }
 
   /**
    * Runs one.

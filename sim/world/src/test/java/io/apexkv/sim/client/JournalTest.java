@@ -38,7 +38,7 @@ class JournalTest {
   @Test
   void onlyOperationsInvokedWhileCountingCount() {
     int before = invoke(Kind.PUT);
-    journal.beginCounting();
+    journal.beginCounting(() -> false);
     int during = invoke(Kind.PUT);
     int late = invoke(Kind.GET);
     invoke(Kind.DEL);
@@ -69,7 +69,7 @@ class JournalTest {
   @Test
   void whoIsToldWhoElseLeadsIsNotOwedAnAnswerHere() {
     int before = invoke(Kind.GET);
-    journal.beginCounting();
+    journal.beginCounting(() -> false);
     int sentAway = invoke(Kind.GET);
     int refused = invoke(Kind.GET);
     int served = invoke(Kind.GET);

@@ -7,8 +7,6 @@ import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.LossShape;
-import io.apexkv.sim.run.Features;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,12 +22,7 @@ class ClientNetworkTest {
   private final Client client = new Client();
   private final ClientNetwork network =
       new ClientNetwork(
-          queue,
-          new Luck(3),
-          Features.plan(5).shapes().withLoss(LossShape.EVEN),
-          reach,
-          noise,
-          new ServerPort[] {server});
+          queue, new Luck(3), EvenLoss.shapes(), reach, noise, new ServerPort[] {server});
 
   private static final class Server implements ServerPort {
     final List<String> heard = new ArrayList<>();

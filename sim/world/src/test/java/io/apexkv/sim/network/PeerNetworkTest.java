@@ -8,9 +8,7 @@ import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.LossShape;
 import io.apexkv.sim.plan.Shapes;
-import io.apexkv.sim.run.Features;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +24,7 @@ class PeerNetworkTest {
   private final EventQueue queue = new EventQueue();
   private final Reach reach = new Reach();
   private final Noise noise = new Noise();
-  private final Shapes shapes = Features.plan(5).shapes().withLoss(LossShape.EVEN);
+  private final Shapes shapes = EvenLoss.shapes();
   private final Port[] ports = {new Port(), new Port()};
   private final PeerNetwork network =
       new PeerNetwork(queue, new Luck(3), shapes, reach, noise, ports);

@@ -1,6 +1,7 @@
 package io.apexkv.sim.scenario;
 
 import io.apexkv.sim.run.KernelSubject;
+import java.util.Set;
 
 /** Scenarios as tests write them: without a story, and run at once. */
 final class Told {
@@ -12,7 +13,7 @@ final class Told {
   }
 
   static ScenarioResult run(String... lines) {
-    return Scenarios.run(read(lines), KernelSubject.FACTORY);
+    return Scenarios.run(read(lines), KernelSubject.FACTORY, Set.of());
   }
 
   /** What went wrong, as {@code check: message}; empty if nothing did. */

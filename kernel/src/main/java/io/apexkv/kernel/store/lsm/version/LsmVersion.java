@@ -32,15 +32,7 @@ public final class LsmVersion {
   /** The reads that use this version. Its tables are not deleted until they end. */
   private int references;
 
-  /** False only for a snapshot without a manifest. */
-  private final boolean hasManifest;
-
   public LsmVersion(List<SortedRun> newestFirst) {
-    this(newestFirst, true);
-  }
-
-  private LsmVersion(List<SortedRun> newestFirst, boolean hasManifest) {
-    this.hasManifest = hasManifest;
     runs = List.copyOf(newestFirst);
     for (SortedRun run : runs) {
       tables.addAll(run.tables());
@@ -59,11 +51,7 @@ public final class LsmVersion {
 
   /** The runs of a group whose keys are all in memory. */
   public static LsmVersion none() {
-    return new LsmVersion(List.of(), false);
-  }
-
-  public boolean hasManifest() {
-    return hasManifest;
+    return new LsmVersion(List.of());
   }
 
   /** The runs, the newest first. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.Scenarios;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,7 +80,8 @@ class SmallFollowerTest {
     String storage = hasTables ? "spills always\nmemtable 64KiB\n" : "";
     String script = "# A small follower.\n\n" + storage + START + String.join("\n", steps);
     assertNull(
-        Scenarios.run(ScenarioReader.read("small-follower", script), KernelSubject.FACTORY)
+        Scenarios.run(
+                ScenarioReader.read("small-follower", script), KernelSubject.FACTORY, Set.of())
             .failure());
   }
 }
