@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -118,7 +119,9 @@ public record RepairReport(
   }
 
   /** Returns a copy with as many of these ranges as fit. */
-  public RepairReport withRanges(List<CorruptRange> all) {
+  public RepairReport withRanges(List<CorruptRange> corrupt) {
+    List<CorruptRange> all = new ArrayList<>(corrupt);
+    all.sort(Comparator.comparing(range -> !range.isLost()));
     int count = 0;
     for (int bytes = 0; count < all.size() && bytes < MAX_RANGES_BYTES; count++) {
       bytes += all.get(count).bytes();

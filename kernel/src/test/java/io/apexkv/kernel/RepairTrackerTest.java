@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -121,5 +122,17 @@ class RepairTrackerTest {
         assertEquals(place, DamageLocation.of(place.code()));
       }
     }
+  }
+
+  @Test
+  void aReportThatOmitsRangesListsTheLostOnes() {
+    ByteBuffer key = ByteBuffer.allocate(4096);
+    CorruptRange lost = new CorruptRange(2, key, key, true, false);
+    List<CorruptRange> all =
+        new ArrayList<>(Collections.nCopies(10, new CorruptRange(1, key, key, false, false)));
+    all.add(lost);
+    List<CorruptRange> listed = repairs.report(List.of(), false, false).withRanges(all).ranges();
+    assertTrue(listed.size() < all.size());
+    assertEquals(lost, listed.getFirst());
   }
 }

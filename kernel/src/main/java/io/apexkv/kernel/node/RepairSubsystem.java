@@ -25,7 +25,6 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /** Detects corruption by scrubs and replica digests, and repairs it from peers. */
@@ -124,12 +123,11 @@ final class RepairSubsystem {
     return Math.min(deadline, stateRepair.nextDeadlineNanos());
   }
 
-  /** The corrupt ranges of all local replicas and quorum copies, the lost ranges first. */
+  /** The corrupt ranges of all local replicas and quorum copies. */
   List<CorruptRange> corruptRanges() {
     List<CorruptRange> all = new ArrayList<>(salvages.ranges());
     all.addAll(copies.gaps());
     all.addAll(copies.ranges());
-    all.sort(Comparator.comparing(range -> !range.isLost()));
     return all;
   }
 }
