@@ -67,7 +67,7 @@ public final class LeaseStepRequests implements CommandHandler {
     }
     proposal.set(EntryCodec.COMMAND, entry, 0, entry.capacity());
     proposal.flags(EntryCodec.NEEDS_SYNC | EntryCodec.LEASES_ACROSS);
-    if (step == LeaseStep.LINK || step == LeaseStep.PROXY) {
+    if ((step == LeaseStep.LINK || step == LeaseStep.PROXY) && !has(group, TxnStep.id(entry, 0))) {
       growth.set(MemoryDemand.Kind.VALUE, LINK_SLOT_BYTES, LINK_SLOT_BYTES);
     } else {
       growth.none();
@@ -94,22 +94,38 @@ public final class LeaseStepRequests implements CommandHandler {
         };
   }
 
-  /** Answers a step whose links all exist. */
+  /** Answers a step whose links all exist, and need no change. */
   private boolean isAnswered(Request request, GroupService group, ByteBuffer entry) {
     int step = TxnStep.step(entry, 0);
-    boolean exist =
-        step == LeaseStep.POLL || (step != LeaseStep.END && has(group, TxnStep.id(entry, 0)));
-    for (int at = TxnStep.BODY;
-        step == LeaseStep.POLL && exist && at < entry.capacity();
-        at += Long.BYTES) {
-      exist = has(group, LeaseLink.leaseOf(entry.getLong(at)));
+    if (step == LeaseStep.POLL) {
+      return isPolled(request, group, entry.slice(TxnStep.BODY, entry.capacity() - TxnStep.BODY));
     }
-    if (exist && step == LeaseStep.LINK) {
+    if (step == LeaseStep.END || !has(group, TxnStep.id(entry, 0))) {
+      return false;
+    }
+    if (step == LeaseStep.LINK) {
       answers.results(request, LeaseLink.of(link).encode(), 0, LeaseLink.BYTES);
-    } else if (exist) {
+      return true;
+    }
+    boolean isCurrent = link.expiryField() == LeaseLink.decode(entry, TxnStep.BODY).proxyEnd();
+    if (isCurrent) {
       answers.empty(request, ClientAnswer.OK);
     }
-    return exist;
+    return isCurrent;
+  }
+
+  private boolean isPolled(Request request, GroupService group, ByteBuffer proxies) {
+    long nowMillis = group.state().sessions().logTimeMillis();
+    ByteBuffer results = ByteBuffer.allocate(proxies.capacity());
+    while (proxies.hasRemaining()) {
+      long millis = LeaseLink.poll(group.state().engine(), proxies.getLong(), nowMillis, link);
+      if (millis == 0) {
+        return false;
+      }
+      results.putLong(millis);
+    }
+    answers.results(request, results, 0, results.capacity());
+    return true;
   }
 
   private boolean has(GroupService group, long lease) {

@@ -69,31 +69,37 @@ record LeaseStepEntries(
   }
 
   private Outcome proxy(CurrentEntry entry, LeaseLink link) {
-    if (!LeaseLink.find(engine, link.proxy(), entry.logTimeMillis(), new ValueRef())) {
+    ValueRef stored = new ValueRef();
+    if (!LeaseLink.find(engine, link.proxy(), entry.logTimeMillis(), stored)) {
       store(link.item(link.proxy(), link.proxyEnd(), entry.version()));
       workspace.mayHaveProxies = true;
+      return Outcome.OK;
     }
-    return Outcome.OK;
+    return stored.expiryField() == link.proxyEnd()
+        ? Outcome.OK
+        : change(entry, link.proxy(), stored, link.proxyEnd());
   }
 
   private Outcome poll(CurrentEntry entry, ByteBuffer proxies) {
     ValueRef item = new ValueRef();
-    workspace.results = ByteBuffer.allocate(proxies.capacity() / Long.BYTES);
+    workspace.results = ByteBuffer.allocate(proxies.capacity());
     while (proxies.hasRemaining()) {
-      long lease = LeaseLink.leaseOf(proxies.getLong());
-      boolean lives = LeaseLink.find(engine, lease, entry.logTimeMillis(), item);
-      workspace.results.put((byte) (lives ? 0 : 1));
+      workspace.results.putLong(
+          LeaseLink.poll(engine, proxies.getLong(), entry.logTimeMillis(), item));
     }
     return Outcome.RESULTS;
   }
 
   private Outcome end(CurrentEntry entry, long proxy) {
     ValueRef link = new ValueRef();
-    if (!LeaseLink.find(engine, proxy, entry.logTimeMillis(), link)) {
-      return Outcome.OK;
-    }
+    return LeaseLink.find(engine, proxy, entry.logTimeMillis(), link)
+        ? change(entry, proxy, link, DraftLeases.REVOKED)
+        : Outcome.OK;
+  }
+
+  private Outcome change(CurrentEntry entry, long proxy, ValueRef link, long end) {
     Check.that(link.lease() == proxy, "a proxy's link is one of its keys", proxy);
-    return entry.run(leaseKeys.change(proxy, link.expiresAtMillis(), DraftLeases.REVOKED))
+    return entry.run(leaseKeys.change(proxy, link.expiresAtMillis(), end))
         ? Outcome.OK
         : Outcome.WAITS;
   }

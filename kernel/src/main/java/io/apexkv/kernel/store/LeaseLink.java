@@ -44,6 +44,11 @@ public record LeaseLink(long proxy, long nameHash, long timeToLiveMillis) {
         && item.expiresAtMillis() > nowMillis;
   }
 
+  /** The time to live of a proxy's lease, at its home; 0 if the lease has ended. */
+  public static long poll(Engine home, long proxy, long nowMillis, ValueRef item) {
+    return find(home, leaseOf(proxy), nowMillis, item) ? of(item).timeToLiveMillis : 0;
+  }
+
   /** Points {@code item} at the link of the lowest proxy from an id on; false if there is none. */
   public static boolean seekProxy(Engine engine, long from, ValueRef item) {
     MemoryEngine memtable = engine.memtable();
@@ -82,7 +87,11 @@ public record LeaseLink(long proxy, long nameHash, long timeToLiveMillis) {
   public static LeaseLink of(ValueRef item) {
     LeaseLink link = decode(item.buffer(), item.offset());
     long millis = LeaseEnd.timeToLiveMillis(item.expiryField());
-    return millis == 0 ? link : new LeaseLink(link.proxy, link.nameHash, millis);
+    return millis == 0 ? link : link.withTimeToLive(millis);
+  }
+
+  public LeaseLink withTimeToLive(long millis) {
+    return new LeaseLink(proxy, nameHash, millis);
   }
 
   public static LeaseLink decode(ByteBuffer buffer, int offset) {
@@ -94,7 +103,7 @@ public record LeaseLink(long proxy, long nameHash, long timeToLiveMillis) {
     return ByteBuffer.allocate(BYTES).putLong(proxy).putLong(nameHash).putLong(timeToLiveMillis);
   }
 
-  /** The {@link LeaseEnd} of a new proxy. */
+  /** The {@link LeaseEnd} of a proxy. */
   public long proxyEnd() {
     return LeaseEnd.ofProxy(proxy, timeToLiveMillis);
   }

@@ -16,19 +16,19 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Ends the proxies of leases that have ended. It walks over the proxies of the partitions that this
- * node leads, a page at a time, and asks their homes. It keeps nothing between two rounds, so the
- * next round repeats whatever has failed.
+ * Lets proxies follow their leases: their time to live, and their end. It walks over the proxies of
+ * the partitions that this node leads, a page at a time, and asks their homes. It keeps nothing
+ * between two rounds, so the next round repeats whatever has failed.
  */
 public final class ProxyPoller {
 
-  private record Proxy(long group, long id) {}
+  private record Proxy(long group, LeaseLink link) {}
 
   private static final long ROUND_PAUSE_NANOS = 250_000_000;
   private static final long PAGE_PAUSE_NANOS = 5_000_000;
 
-  /** No page begins while so many ENDs are in flight. */
-  private static final int MAX_ENDS = 1024;
+  /** No page begins while so many changes of proxies are in flight. */
+  private static final int MAX_CHANGES = 1024;
 
   private final KernelClock clock;
   private final Lifecycle life;
@@ -42,7 +42,7 @@ public final class ProxyPoller {
   private long nextProxy = Long.MIN_VALUE;
 
   private long nextPageNanos = Long.MIN_VALUE;
-  private int ends;
+  private int changes;
 
   public ProxyPoller(
       Placement placement,
@@ -66,7 +66,7 @@ public final class ProxyPoller {
       groups.workspace().mayHaveProxies = false; // until this round meets one
     }
     TreeMap<Long, List<Proxy>> byHome = new TreeMap<>();
-    for (int left = ends < MAX_ENDS ? LeaseStep.MAX_POLLED : 0; left > 0 && group > 0; ) {
+    for (int left = changes < MAX_CHANGES ? LeaseStep.MAX_POLLED : 0; left > 0 && group > 0; ) {
       GroupService service = groups.get(group);
       boolean isFound = LeaseLink.seekProxy(service.state().engine(), nextProxy, item);
       groups.workspace().mayHaveProxies |= isFound;
@@ -74,7 +74,7 @@ public final class ProxyPoller {
         LeaseLink link = LeaseLink.of(item);
         byHome
             .computeIfAbsent(placement.groupOf(link.nameHash()), _ -> new ArrayList<>())
-            .add(new Proxy(group, link.proxy()));
+            .add(new Proxy(group, link));
         nextProxy = link.proxy() + 1;
         left--;
       } else {
@@ -89,22 +89,29 @@ public final class ProxyPoller {
   private void poll(long home, List<Proxy> proxies) {
     ByteBuffer ids = ByteBuffer.allocate(Long.BYTES * proxies.size());
     for (Proxy proxy : proxies) {
-      ids.putLong(proxy.id);
+      ids.putLong(proxy.link.proxy());
     }
     calls.send(
         LeaseStep.frame(LeaseStep.POLL, home, 0, ids),
         reply -> {
           for (int i = 0; reply.code() == ClientAnswer.RESULTS && i < proxies.size(); i++) {
-            if (reply.payload().get(i) != 0) {
-              end(proxies.get(i));
-            }
+            follow(proxies.get(i), reply.payload().getLong(i * Long.BYTES));
           }
         });
   }
 
-  private void end(Proxy proxy) {
-    ends++;
-    calls.send(LeaseStep.frame(LeaseStep.END, proxy.group, proxy.id, KeySpan.OPEN), _ -> ends--);
+  private void follow(Proxy proxy, long timeToLiveMillis) {
+    LeaseLink link = proxy.link.withTimeToLive(timeToLiveMillis);
+    if (timeToLiveMillis == 0) {
+      change(LeaseStep.END, proxy, KeySpan.OPEN);
+    } else if (link.proxyEnd() != proxy.link.proxyEnd()) {
+      change(LeaseStep.PROXY, proxy, link.encode());
+    }
+  }
+
+  private void change(int step, Proxy proxy, ByteBuffer body) {
+    changes++;
+    calls.send(LeaseStep.frame(step, proxy.group, proxy.link.proxy(), body), _ -> changes--);
   }
 
   public long nextDeadlineNanos() {

@@ -15,12 +15,14 @@ public final class LeaseStep {
    */
   public static final int LINK = 12;
 
-  /** To another partition: begin this proxy lease, unless it exists. The body is the link. */
+  /**
+   * To another partition: begin this proxy lease, or set its time to live. The body is the link.
+   */
   public static final int PROXY = 13;
 
   /**
-   * To the home: the body lists proxies, u64 each. OK if all their leases live; else RESULTS with a
-   * byte for each, which is 1 if the lease has ended.
+   * To the home: the body lists proxies, u64 each. RESULTS has a u64 for each: the time to live of
+   * its lease, or 0 if that has ended.
    */
   public static final int POLL = 14;
 

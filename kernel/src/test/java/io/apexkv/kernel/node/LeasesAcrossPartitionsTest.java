@@ -11,6 +11,7 @@ import io.apexkv.kernel.MemtableFlushPolicy;
 import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.users.Secret;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
@@ -213,6 +214,41 @@ final class LeasesAcrossPartitionsTest {
   }
 
   @Test
+  void remoteKeysFollowTheTimeToLiveOfTheirLease() {
+    run("GRANT $1l x #1000");
+    run("LEASE $1l; PUT_LEASED $2a 1; PUT_LEASED $2b 1; PUT_LEASED $3a 1");
+    for (long millis : new long[] {3_600_000, 5000}) {
+      run("RENEW $1l #" + millis);
+      cluster.run(300);
+      long rounded = LeaseEnd.timeToLiveMillis(LeaseEnd.of(0, millis));
+      assertEquals("THEN" + (" #" + rounded).repeat(3), run("TTL $2a; TTL $2b; TTL $3a"));
+    }
+    long index = cluster.elect(2).kernel.view(2).lastIndex();
+    run("RENEW $1l #5000");
+    cluster.run(600);
+    assertEquals(index, cluster.elect(2).kernel.view(2).lastIndex());
+    run("RENEW $1l #7000");
+    assertEquals("THEN #1 #7000", run("LEASE $1l; PUT_LEASED $2c 1; TTL $2a"));
+    run("REVOKE $1l");
+    assertOnlyKeysAreLeft(0);
+  }
+
+  @Test
+  void aNewTimeToLivePassesAnIntentOfTheProxy() {
+    run("GRANT $3l x #5000");
+    run("LEASE $3l; PUT_LEASED $2a 1; PUT_LEASED $2b 1");
+    MiniClient txn = stall("PUT $1x 1; INCR $2a #1");
+    assertEquals("THEN done", MiniTransaction.answer(send(3, "RENEW $3l #8000")));
+    cluster.run(280);
+    assertEquals("THEN #8000", MiniTransaction.answer(send(2, "TTL $2b")));
+    cluster.healAll();
+    assertEquals("THEN #1 #2", MiniTransaction.answer(txn));
+    assertEquals("THEN #8000", run("TTL $2a"));
+    run("REVOKE $3l");
+    assertOnlyKeysAreLeft(1);
+  }
+
+  @Test
   void anEndedLeaseTakesNoKeys() {
     long lease = version("GRANT $1l x #9000");
     run("LEASE $1l; PUT_LEASED $2a 1; PUT_LEASED $2b 1");
@@ -321,6 +357,8 @@ final class LeasesAcrossPartitionsTest {
       assertBegins("THEN", run(puts.toString()));
     }
     assertTrue(cluster.server(1).traced("SPILLED") > 3);
+    run("RENEW $1l #8000");
+    cluster.await(() -> run("TTL $2a0").equals("THEN #8000"), "the proxy follows");
     assertEquals("LEASE_FULL 1", run("LEASE $1l; PUT_LEASED $2more 1"));
     run("REVOKE $1l");
     assertOnlyKeysAreLeft(0);
