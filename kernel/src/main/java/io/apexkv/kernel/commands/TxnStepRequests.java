@@ -146,6 +146,7 @@ public final class TxnStepRequests implements CommandHandler {
               + "; split it");
       return false;
     }
+    part.countKeysOnce(maps.allows(FeatureGate.SLICES));
     if (answers.refuses(request, LostKeys.errorOf(engine, part.clauses()))
         || answers.refuses(request, part.bound(engine, true))) {
       return false;

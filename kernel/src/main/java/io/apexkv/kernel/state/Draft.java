@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ExpiryCondition;
 import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -26,6 +27,9 @@ final class Draft {
 
   /** In the place of an item: the key is as the engine has it. */
   private static final int UNCHANGED = -2;
+
+  /** From this size of all its items on, a draft changes them in place. */
+  private static final int REUSE_BYTES = 16 << 10;
 
   private final Clauses clauses;
   private long[] hashes;
@@ -182,7 +186,7 @@ final class Draft {
   }
 
   private void begin(Engine engine) {
-    int itemBytes = 0;
+    long itemBytes = 0;
     for (int i = 0; i < clauses.count(); i++) {
       hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       itemAfter[i] = UNCHANGED; // nothing of the last draft may count: replicas differ in that
@@ -190,7 +194,8 @@ final class Draft {
       itemBytes +=
           clauses.kind(i).stores() ? TransactionEntry.mostSlotBytes(clauses, i, valueBound(i)) : 0;
     }
-    items = DraftResults.atLeast(items, itemBytes);
+    boolean reuses = clauses.count() > 1 && itemBytes >= REUSE_BYTES;
+    slots = reuses ? new ItemSlots(clauses, ClientFrame.MAX_PAYLOAD_BYTES) : null;
     results.begin(resultsBound());
     itemsEnd = 0;
     longValueBytes = -1;

@@ -6,8 +6,8 @@ import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 
 /**
- * Lets the {@link Draft} of a long transaction change an item in place. A new item gets spare bytes
- * for the clauses that will extend it, so a run of APPENDs takes linear space and time.
+ * Lets a large {@link Draft} change an item in place. A new item gets spare bytes for the clauses
+ * that will extend it, so a run of APPENDs takes linear space and time.
  */
 final class ItemSlots {
 

@@ -60,6 +60,13 @@ public final class TransactionEntry {
   private int[] guessedLengths = new int[Clauses.MOST];
 
   private int[] bounds = new int[Clauses.MOST];
+
+  /** By clause: the one whose slot its key has after it; -1 if no clause has stored the key. */
+  private int[] slotOwners = new int[Clauses.MOST];
+
+  /** By slot owner: the longest value that its slot may get. */
+  private int[] slotBounds = new int[Clauses.MOST];
+
   private final ValueRef value = new ValueRef();
   private ByteBuffer payload = ByteBuffer.allocate(0);
   private int clausesOffset;
@@ -80,6 +87,9 @@ public final class TransactionEntry {
 
   /** See {@link #forbidOutgrowing}. */
   private boolean isUnbounded;
+
+  /** See {@link #countKeysOnce}. */
+  private boolean countsKeysOnce;
 
   public TransactionEntry(Limits limits) {
     maxValueBytes = limits.maxValueBytes();
@@ -132,6 +142,8 @@ public final class TransactionEntry {
       storedLengths = new int[hashes.length];
       guessedLengths = new int[hashes.length];
       bounds = new int[hashes.length];
+      slotOwners = new int[hashes.length];
+      slotBounds = new int[hashes.length];
       slotBytes = new int[hashes.length + 1];
     }
     // More clauses reach the log only as intents, which are shorter.
@@ -162,6 +174,14 @@ public final class TransactionEntry {
         (clauses.count() == 1 || (clauses.count() == 2 && first.isRead()))
             && clauses.kind(clauses.count() - 1).stores()
             && clauses.kind(clauses.count() - 1).keepsValue();
+  }
+
+  /**
+   * Counts only the longest value that a branch gives each key. All replicas must have level 5,
+   * whose {@link Draft} changes items in place.
+   */
+  public void countKeysOnce(boolean isOn) {
+    countsKeysOnce = isOn;
   }
 
   /** The most bytes that the results of the transaction may have, after {@link #bound}. */
@@ -288,13 +308,31 @@ public final class TransactionEntry {
     for (int i = 0; i < clauses.count(); i++) {
       ClauseKind kind = clauses.kind(i);
       bounds[i] = valueBound(i, withSlack);
-      bytes += kind.stores() ? clauses.keyLength(i) + bounds[i] : 0;
+      bytes += addedSlotBytes(i);
       bytes += kind == ClauseKind.GET ? bounds[i] : 0;
       thenBytes += clauses.section(i) == Clauses.THEN ? resultBytes(i) : 0;
       elseBytes += clauses.section(i) == Clauses.ELSE ? resultBytes(i) : 0;
     }
     resultsBound = Math.max(thenBytes, elseBytes);
     return bytes;
+  }
+
+  /** Gives a clause its slot; returns the bytes of key and value that this adds. */
+  private int addedSlotBytes(int clause) {
+    int previous = countsKeysOnce ? clauses.previous(clause, hashes) : -1;
+    int owner = previous < 0 ? -1 : slotOwners[previous];
+    slotOwners[clause] = owner;
+    if (!clauses.kind(clause).stores()) {
+      return 0;
+    }
+    if (owner < 0) {
+      slotOwners[clause] = clause;
+      slotBounds[clause] = bounds[clause];
+      return clauses.keyLength(clause) + bounds[clause];
+    }
+    int addedBytes = Math.max(0, bounds[clause] - slotBounds[owner]);
+    slotBounds[owner] += addedBytes;
+    return addedBytes;
   }
 
   private int valueBound(int clause, boolean withSlack) {
@@ -330,10 +368,18 @@ public final class TransactionEntry {
   }
 
   private void listSlots(boolean keepsResults) {
-    slots = 0;
-    for (int i = 0; i < clauses.count(); i++) {
+    int count = clauses.count();
+    for (int i = 0; i < count; i++) {
+      slotBytes[i] = 0;
       if (clauses.kind(i).stores()) {
-        slotBytes[slots++] = mostSlotBytes(clauses, i, bounds[i]);
+        int owner = slotOwners[i];
+        slotBytes[owner] = Math.max(slotBytes[owner], mostSlotBytes(clauses, i, bounds[i]));
+      }
+    }
+    slots = 0;
+    for (int i = 0; i < count; i++) {
+      if (slotOwners[i] == i) {
+        slotBytes[slots++] = slotBytes[i];
       }
     }
     if (keepsResults && KeptResults.slotBytes(resultsBound) > 0) {
@@ -370,7 +416,7 @@ public final class TransactionEntry {
     }
     for (int i = 0; i < clauses.count(); i++) {
       ClauseKind kind = clauses.kind(i);
-      bytes -= kind.stores() && kind.keepsValue() ? bounds[i] - ownBytes(clauses, i) : 0;
+      bytes -= slotOwners[i] == i && kind.keepsValue() ? bounds[i] - ownBytes(clauses, i) : 0;
     }
     return bytes;
   }

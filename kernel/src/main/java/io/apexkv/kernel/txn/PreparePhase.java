@@ -45,8 +45,8 @@ final class PreparePhase implements PendingTxn.Phase {
   private int sentCount;
 
   /**
-   * Only after a new conflict or a fused step. Other failures would repeat, so they wait for a
-   * tick.
+   * Only after a new conflict, a fused step or a slice that is too large. Other failures would
+   * repeat, so they wait for a tick.
    */
   private boolean retriesAtOnce;
 
@@ -185,7 +185,13 @@ final class PreparePhase implements PendingTxn.Phase {
       txn.expectConflicts(plan);
       retriesAtOnce = true;
     }
+    boolean mayDivide = ErrorWord.TOO_LARGE.matches(reply.error()) && plan.markHeavy(participant);
+    retriesAtOnce |= mayDivide;
     if (isAborted) {
+      return;
+    }
+    if (mayDivide) {
+      retry();
       return;
     }
     if (!isVote) {

@@ -40,6 +40,11 @@ final class QueuePhase implements PendingTxn.Phase {
         coordinator.end(txn, SHED);
       }
     } else if (txn.openSteps == 0) {
+      TxnPlan refined = plan.refined();
+      if (refined != null) {
+        coordinator.replan(txn, plan, refined);
+        return;
+      }
       PreparePhase attempt = new PreparePhase(coordinator, txn, plan);
       txn.phase = attempt;
       attempt.prepareNextBatch();

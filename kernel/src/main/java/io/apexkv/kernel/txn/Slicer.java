@@ -11,6 +11,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -21,12 +22,16 @@ import java.util.TreeMap;
  * <p>Slices ascend by key, so all transactions lock in one order. A key's clauses share a slice,
  * however many they are. So do those of its WATCH mark, because a write removes the mark without
  * locking it.
+ *
+ * @param heavy the clauses of slices that stored values have made too large. Each of their keys
+ *     gets its own slice.
  */
-record Slicer(Config config) {
+record Slicer(Config config, BitSet heavy) {
 
   /** Returns the slices' clauses, each in the transaction's order. */
   List<List<Integer>> cut(Clauses clauses, long group, List<Integer> partition) {
     if (partition.size() <= config.knobs().get(Knob.TXN_SLICE_CLAUSES)
+        && heavy.isEmpty()
         && isLight(clauses, partition)) {
       return List.of(partition);
     }
@@ -36,7 +41,8 @@ record Slicer(Config config) {
     long storedBytes = 0;
     for (List<Integer> ofKey : byKey(clauses, group, partition)) {
       long ownBytes = bytes(clauses, ofKey);
-      long ownStoredBytes = storedBytes(clauses, ofKey);
+      long ownStoredBytes =
+          heavy.get(ofKey.getFirst()) ? Integer.MAX_VALUE : storedBytes(clauses, ofKey);
       int count = slices.isEmpty() ? 0 : slices.getLast().size() + ofKey.size();
       if (slices.isEmpty()
           || !config.knobs().allows(Knob.TXN_SLICE_CLAUSES, count - 1)

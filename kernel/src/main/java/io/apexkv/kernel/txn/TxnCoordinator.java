@@ -19,6 +19,7 @@ import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.TxnDecision;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -109,7 +110,8 @@ public final class TxnCoordinator {
     PendingTxn txn = new PendingTxn(group, command);
     txn.namesLeases = namesLeases;
     txn.maySlice = maySlice;
-    TxnPlan plan = new TxnPlan(clauses, placement, maySlice ? new Slicer(config) : null);
+    TxnPlan plan =
+        new TxnPlan(clauses, placement, maySlice ? new Slicer(config, new BitSet()) : null);
     int bytes = request.bytes + PARTICIPANT_BYTES * plan.groups.length;
     bytes += CLAUSE_BYTES * Math.max(0, clauses.count() - Clauses.MOST);
     // The rest of MAX_BYTES is left for results, so that admitted transactions can finish.
@@ -175,6 +177,20 @@ public final class TxnCoordinator {
           + "; split it";
     }
     return reserve(txn, decision.resultBytes(), MAX_BYTES) ? null : OVERLOADED;
+  }
+
+  /** Replaces a transaction's plan by one with more slices, if their memory is free. */
+  void replan(PendingTxn txn, TxnPlan old, TxnPlan plan) {
+    int added = Math.max(0, plan.groups.length - old.groups.length);
+    if (!reserve(txn, PARTICIPANT_BYTES * added, MAX_BYTES)) {
+      end(txn, OVERLOADED);
+      return;
+    }
+    boolean isContended = !txn.contended.isEmpty();
+    txn.contended.clear();
+    txn.contended.set(0, plan.groups.length, isContended);
+    txn.phase = new QueuePhase(this, txn, plan);
+    txn.phase.tick();
   }
 
   private boolean reserve(PendingTxn txn, int bytes, long limitBytes) {

@@ -1,8 +1,11 @@
 package io.apexkv.kernel.txn;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.kernel.wire.TxnDecision;
@@ -10,6 +13,8 @@ import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -42,10 +47,17 @@ final class TxnPlan {
   /** A guess at the size of that participant's results, in the longer branch. */
   final int coordinatorResultBytes;
 
+  private final @Nullable Slicer slicer;
+
+  /** The slicer's {@linkplain Slicer#heavy heavy} clauses, and those that were found since. */
+  private final BitSet heavy;
+
   /**
    * @param slicer null if each partition must be one participant
    */
   TxnPlan(Clauses clauses, Placement placement, @Nullable Slicer slicer) {
+    this.slicer = slicer;
+    heavy = slicer == null ? new BitSet() : (BitSet) slicer.heavy().clone();
     int count = clauses.count();
     owners = new short[count];
     positions = new short[count];
@@ -83,6 +95,44 @@ final class TxnPlan {
       }
     }
     coordinatorResultBytes = 1 + Math.max(bytes[Clauses.THEN], bytes[Clauses.ELSE]);
+  }
+
+  /** Notes that a participant is too large. Returns whether {@link #refined} may cure that. */
+  boolean markHeavy(int participant) {
+    ByteBuffer part = parts[participant];
+    List<ByteBuffer> keys = KeySet.of(ClientCommand.TXN, part, 0, part.capacity()).keys();
+    if (slicer == null || Collections.frequency(keys, keys.getFirst()) == keys.size()) {
+      return false;
+    }
+    for (int i = 0; i < owners.length; i++) {
+      if (owners[i] == participant) {
+        heavy.set(i);
+      }
+    }
+    return !heavy.equals(slicer.heavy());
+  }
+
+  /** The plan that divides the participants which were too large; null if there are none. */
+  @Nullable
+  TxnPlan refined() {
+    if (slicer == null || heavy.equals(slicer.heavy())) {
+      return null;
+    }
+    int bytes = 0;
+    for (ByteBuffer part : parts) {
+      bytes += part.capacity();
+    }
+    ByteBuffer text = ByteBuffer.allocate(bytes);
+    int[] ends = new int[parts.length];
+    for (short owner : owners) {
+      int start = ends[owner];
+      ends[owner] = Clauses.after(parts[owner], start);
+      text.put(parts[owner].slice(start, ends[owner] - start));
+    }
+    Clauses clauses = new Clauses();
+    String problem = clauses.parse(text, 0, bytes, Integer.MAX_VALUE);
+    Check.that(problem == null, "the parts of a plan make its transaction");
+    return new TxnPlan(clauses, slicer.config().placement(), new Slicer(slicer.config(), heavy));
   }
 
   int clauses() {

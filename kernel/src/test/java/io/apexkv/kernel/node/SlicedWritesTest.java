@@ -142,6 +142,52 @@ final class SlicedWritesTest {
   }
 
   @Test
+  void aKeyCountsOnceHoweverOftenItIsStored() {
+    start(cluster);
+    String value = "v".repeat(7000);
+    assertEquals("THEN #1 #7000 done", run("PUT $1a v; PUT $2a " + value + "; EXPIRE $2a #900000"));
+    assertTrue(
+        run("PUT $1a v; " + "APPEND $2a ab; ".repeat(100) + "PERSIST $2a").endsWith(" #7200 done"));
+    assertEquals("THEN " + value + "ab".repeat(100), run("GET $2a"));
+    assertEquals(
+        "THEN #7201 done #1 #2 #1",
+        run("APPEND $2a x; DEL $2a; APPEND $2a y; APPEND $2a z; PUT $1a v"));
+    assertEquals("THEN yz", run("GET $2a"));
+    assertOnlyKeysAreLeft(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aSliceIsDividedIfItsStoredValuesAreTooLong(int coordinator) {
+    start(cluster);
+    String value = "v".repeat(7000);
+    for (int i = 0; i < 8; i++) {
+      run("PUT $" + (2 + i % 2) + i + " " + value);
+    }
+    String appends = clauses(8, i -> "APPEND $" + (2 + i % 2) + i + " " + i);
+    assertEquals("THEN #1" + " #7001".repeat(8), run("INCR $" + coordinator + "n #1; " + appends));
+    assertEquals("THEN " + value + 7, run("GET $37"));
+    assertBegins("TOO_LARGE: a value", run(appends + "; APPEND $37 " + value));
+    assertEquals("THEN " + value + 0, run("GET $20"));
+    assertOnlyKeysAreLeft(9);
+  }
+
+  @Test
+  void aDividedTransactionQueuesForLockedKeys() {
+    start(cluster);
+    for (int i = 0; i < 3; i++) {
+      run("PUT $2" + i + " " + "v".repeat(7000));
+    }
+    lockAndStall("$2z");
+    MiniClient writer =
+        send(1, "PUT $1a w; APPEND $2z z; " + clauses(3, i -> "APPEND $2" + i + " x"));
+    cluster.run(30);
+    cluster.healAll();
+    assertEquals("THEN #1 #2 #7001 #7001 #7001", MiniTransaction.answer(writer));
+    assertOnlyKeysAreLeft(6);
+  }
+
+  @Test
   void onePartitionAndLevel4KeepTheirLimit() {
     String wide = clauses(65, i -> "PUT $" + (1 + i % 2) + i + " v");
     start(cluster);
@@ -150,6 +196,7 @@ final class SlicedWritesTest {
     assertEquals(FeatureGate.SLICES.refusal(), run(wide));
     String half = "v".repeat(5000);
     assertBegins("TOO_LARGE", run("PUT $1a v; PUT $2a " + half + "; PUT $2b " + half));
+    assertBegins("TOO_LARGE", run("PUT $1a v; PUT $2a " + half + "; PERSIST $2a".repeat(2)));
     assertOnlyKeysAreLeft(0);
   }
 

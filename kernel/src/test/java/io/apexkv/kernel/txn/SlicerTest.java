@@ -14,6 +14,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,7 @@ final class SlicerTest {
     assertNull(clauses.parse(text, 0, text.position(), Integer.MAX_VALUE));
     var all = new ArrayList<>(IntStream.range(0, clauses.count()).boxed().toList());
     Knobs knobs = Knobs.DEFAULT.with(Knob.TXN_SLICE_CLAUSES, sliceClauses);
-    return new Slicer(config.with(knobs)).cut(clauses, 1, all).toString();
+    return new Slicer(config.with(knobs), new BitSet()).cut(clauses, 1, all).toString();
   }
 
   @Test

@@ -144,7 +144,7 @@ public final class BackupCommand extends ClusterCommand {
         BackupFacts.historyLine(backup).ifPresent(screen::say);
         BackupFacts.keyspaceLines(backup.keyspaces()).forEach(screen::say);
         BackupFacts.userLine(backup).ifPresent(screen::say);
-        BackupFacts.policyLine(backup).ifPresent(screen::say);
+        BackupFacts.policyLine(backup, backup.header().groups()).ifPresent(screen::say);
         if (!unsavedSettings.isEmpty()) {
           screen.say("a restored cluster has new servers; if it needs these labels, set them:");
           UnsavedSettings.lines(unsavedSettings, "").forEach(screen::say);

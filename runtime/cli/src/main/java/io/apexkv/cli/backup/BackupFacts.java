@@ -67,12 +67,7 @@ public final class BackupFacts {
         .add("crossPartitionTransactions", policy.crossPartitionTransactions());
   }
 
-  /** Empty if the policy is unknown. */
-  static Optional<String> policyLine(BackupFile backup) {
-    return policyLine(backup, backup.header().groups());
-  }
-
-  /** The line for a restored cluster with so many groups. */
+  /** For a cluster with so many groups. Empty if the policy is unknown. */
   static Optional<String> policyLine(BackupFile backup, int groups) {
     return Optional.ofNullable(backup.header().policyFor(groups))
         .map(
