@@ -75,14 +75,6 @@ public interface Inputs {
     return true;
   }
 
-  /**
-   * Whether a connection's last request has a {@link io.apexkv.kernel.wire.ClientAnswer#RECEIPT},
-   * which the host gets only with the next flush. This is no input either.
-   */
-  default boolean hasReceipt(long connection) {
-    return false;
-  }
-
   /** One whole client frame (header and payload) of {@code docs/reference/wire-protocol.md}. */
   void request(long nowNanos, long connection, ByteBuffer buffer, int offset, int length);
 

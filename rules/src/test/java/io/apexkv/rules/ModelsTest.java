@@ -44,6 +44,7 @@ class ModelsTest {
   private static final Model SLICE_ORDER = new Model("SliceOrder", "1", 1);
   private static final Model READS = new Model("CrossPartitionRead", "1", 1);
   private static final Model EXPIRY = new Model("ExpiringRead", "1", 1);
+  private static final Model WINDOWS = new Model("PipelineWindow", "1", 1);
   private static final Model HOLDS = new Model("ReadHolds", "1", 1);
 
   @TempDir private Path folder;
@@ -249,6 +250,17 @@ class ModelsTest {
       strings = {"NoHolds", "NeverYields", "AlwaysYields", "WaitsForLaterHolds", "TurnsOfLeaders"})
   void eachBugOfHoldsIsFound(String name) throws Exception {
     check(HOLDS, STARVED, "Temporal properties were violated", bug(name));
+  }
+
+  @Test
+  void crossingPipelinesHaveASerialOrder() throws Exception {
+    check(WINDOWS, 0, "No error has been found", bug("none"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SharesAcrossNodes", "IgnoresReservation", "PlacesLapsed", "PassesHeld"})
+  void eachBugOfWindowsIsFound(String name) throws Exception {
+    check(WINDOWS, VIOLATED, "InOrder is violated", bug(name));
   }
 
   private static String bug(String name) {

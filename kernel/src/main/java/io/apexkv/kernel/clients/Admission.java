@@ -171,6 +171,16 @@ public final class Admission {
 
   /** Stops counting a request, because its answer is being sent. */
   public void finish(Request request) {
+    Connection connection = withdraw(request);
+    if (connection != null) {
+      adjustWindow(connection, clock.nowNanos() - request.startedNanos);
+    }
+  }
+
+  /**
+   * Stops counting a request that will be admitted again; returns its connection, if it is open.
+   */
+  public @Nullable Connection withdraw(Request request) {
     pendingBytes -= request.bytes;
     pendingRequests--;
     forwardedBytes -= request.forwarded() ? request.bytes : 0;
@@ -178,9 +188,9 @@ public final class Admission {
     if (connection != null) {
       connection.pendingBytes -= request.bytes;
       connection.pendingRequests--;
-      adjustWindow(connection, clock.nowNanos() - request.startedNanos);
       pauseOrResume(connection);
     }
+    return connection;
   }
 
   /**

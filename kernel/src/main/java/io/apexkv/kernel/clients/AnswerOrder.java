@@ -57,11 +57,12 @@ public final class AnswerOrder {
     }
   }
 
-  /** Like {@link #add} for a receipt, which leaves at once. */
+  /** Like {@link #add} for a receipt, which leaves at once unless this node keeps the order. */
   void addReceipt(Request to, int bytes) {
     Connection connection = admission.connection(to.origin);
-    if (connection != null) {
-      connection.lastReceipt = to.answerNumber;
+    if (connection != null && to.isInOrder) {
+      connection.place(to.answerNumber);
+    } else if (connection != null) {
       replies.add(connection.id, bytes);
     }
   }

@@ -45,7 +45,7 @@ public final class Answers {
 
   /** A {@link ClientAnswer#RECEIPT}. It does not wait for earlier answers. */
   public void receipt(Request to) {
-    if (begin(to, PAYLOAD)) {
+    if (!to.isReserved() && begin(to, PAYLOAD)) {
       ClientFrame.header(
           buffer(), offset(), ClientAnswer.RECEIPT, ClientFrame.FLAG_FURTHER, node, 0, to.sequence);
       if (to.forwarded()) {

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Principal;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.Permissions;
+import io.apexkv.kernel.wire.WindowStep;
 
 /** A client's connection to this node. */
 public final class Connection {
@@ -57,8 +58,18 @@ public final class Connection {
   /** The number of requests so far that need answers in order; also their sequence counter. */
   public long orderedRequests;
 
-  /** The number of the ordered request that got the last receipt; -1 if none has. */
-  public long lastReceipt = -1;
+  /** The number of pending requests that wait for their turn in a pipeline. */
+  public int queuedRequests;
+
+  /** The most requests of its next window. */
+  public int windowLimit = WindowStep.MAX_REQUESTS;
+
+  /** The number and the group of the last write that its pipeline has routed. */
+  public long lastWrite = -1;
+
+  public long lastWriteGroup;
+
+  private long lastPlaced;
 
   /** The number of the ordered answer that leaves next. */
   long nextAnswer = 1;
@@ -73,6 +84,18 @@ public final class Connection {
 
   Connection(long id) {
     this.id = id;
+  }
+
+  /** The number up to which all ordered requests have a receipt, a reservation or an answer. */
+  public long placed() {
+    return Math.max(lastPlaced, nextAnswer - 1);
+  }
+
+  /** Notes a receipt or a reservation. Behind a request without one, only the answer counts. */
+  public void place(long number) {
+    if (number == placed() + 1) {
+      lastPlaced = number;
+    }
   }
 
   /**

@@ -61,6 +61,11 @@ public final class PendingReads {
     promisedBytes += bytes;
   }
 
+  /** Counts the space for the answer of a read that has not arrived; negative bytes release it. */
+  public void promise(int bytes) {
+    promisedBytes += bytes;
+  }
+
   public Request request(int slot) {
     return slots.get(slot).request;
   }

@@ -28,7 +28,7 @@ public final class Request {
   /** Of a forwarded request: the term in which this node led when it was sent; else 0. */
   public long term;
 
-  /** The stream of a forwarded request, which stands for a connection of the peer; else 0. */
+  /** The stream of a forwarded request: a connection of the peer, or a reservation; else 0. */
   public int stream;
 
   /** The client's number, which the answer echoes to the client. */
@@ -52,6 +52,9 @@ public final class Request {
   /** Whether it has {@link ClientFrame#FLAG_PIPELINED}. */
   public boolean isPipelined;
 
+  /** Whether it also has {@link ClientFrame#FLAG_IN_ORDER}. */
+  public boolean isInOrder;
+
   /** Whether it is a cross-partition transaction. Only its steps wait for locked keys. */
   public boolean isCoordinated;
 
@@ -67,6 +70,9 @@ public final class Request {
   /** A hash of its key, 0 if it has none. */
   public long keyHash;
 
+  /** The hash of the only key that it reads or changes; else {@link #ALL_KEYS}. */
+  public long onlyKeyHash = ALL_KEYS;
+
   /** Whether it has waited at this node, and was looked at when it came. It is not copied. */
   public boolean hasWaited;
 
@@ -80,6 +86,7 @@ public final class Request {
     sequence = ClientFrame.sequence(frame, offset);
     command = ClientFrame.command(frame, offset);
     isPipelined = ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_PIPELINED);
+    isInOrder = isPipelined && ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_IN_ORDER);
     bytes = length;
     startedNanos = nowNanos;
   }
@@ -121,6 +128,11 @@ public final class Request {
         : ErrorCause.LEADERSHIP_LOST.message();
   }
 
+  /** Whether its leader has granted it a reservation, which its stream names. */
+  public boolean isReserved() {
+    return isInOrder && stream < 0;
+  }
+
   /** Whether it is a GET or GET_ITEM. */
   public boolean isGet() {
     return command == ClientCommand.GET || command == ClientCommand.GET_ITEM;
@@ -147,5 +159,7 @@ public final class Request {
     target.startedNanos = startedNanos;
     target.arrival = arrival;
     target.keyHash = keyHash;
+    target.onlyKeyHash = onlyKeyHash;
+    target.isInOrder = isInOrder;
   }
 }

@@ -108,11 +108,12 @@ public final class CutRequests implements CommandHandler {
     answers.whole(request, ClientAnswer.POSITIONS, LeaderPosition.encode(rows));
   }
 
-  private static LeaderPosition position(GroupService group) {
+  private LeaderPosition position(GroupService group) {
     Group raft = group.raft();
     long lastWriteIndex = group.gate().lastWriteIndex();
     boolean isDrained =
         raft.leadsUpToDate()
+            && !routes.awaitsReservations(group.number())
             && !raft.mayJump()
             && lastWriteIndex <= group.applied()
             && !Objects.requireNonNull(group.state().txnRecords()).hasIntents();

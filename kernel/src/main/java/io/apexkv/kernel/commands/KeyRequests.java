@@ -72,6 +72,7 @@ public final class KeyRequests implements CommandHandler {
   private final ReplicaReads replicaReads;
   private final TxnCoordinator coordinator;
   private final ReadCoordinator readCoordinator;
+  private final Pipelines pipelines;
   private final int maxValueBytes;
   private final Placement placement;
 
@@ -95,7 +96,9 @@ public final class KeyRequests implements CommandHandler {
       Routes routes,
       ReplicaReads replicaReads,
       TxnCoordinator coordinator,
-      ReadCoordinator readCoordinator) {
+      ReadCoordinator readCoordinator,
+      Pipelines pipelines) {
+    this.pipelines = pipelines;
     this.readCoordinator = readCoordinator;
     this.coordinator = coordinator;
     this.traces = traces;
@@ -114,7 +117,7 @@ public final class KeyRequests implements CommandHandler {
     request.getsReceipt =
         request.isPipelined
             && placement.partitions() > 1
-            && (!request.forwarded() || maps.allows(FeatureGate.PIPELINES));
+            && (!request.forwarded() || request.isReserved() || maps.allows(FeatureGate.PIPELINES));
     switch (request.command) {
       case ClientCommand.GET, ClientCommand.GET_ITEM -> read(request, frame, offset, length);
       case ClientCommand.PUT, ClientCommand.DEL, ClientCommand.CAS, ClientCommand.TXN ->
@@ -148,13 +151,23 @@ public final class KeyRequests implements CommandHandler {
       return;
     }
     long number = groupOf(request, request.command, frame);
-
-    if (!replicaReads.take(request, ClientFrame.flags(frame, offset), number, frame, operation)) {
+    if (!isQueued(request, number, true, frame, offset, length)
+        && !replicaReads.take(
+            request, ClientFrame.flags(frame, offset), number, frame, operation)) {
       GroupService group = routes.get(number);
       if (routes.dispatch(request, group, true, frame, offset, length) == Route.HERE) {
         group.reads().add(request, frame, operation.keyOffset(), operation.keyLength());
       }
     }
+  }
+
+  private boolean isQueued(
+      Request request, long group, boolean isRead, ByteBuffer frame, int offset, int length) {
+    return request.isInOrder
+        && request.getsReceipt
+        && request.ordered()
+        && !request.hasWaited
+        && pipelines.queues(request, group, isRead, frame, offset, length);
   }
 
   /** A write that has no session. */
@@ -164,15 +177,20 @@ public final class KeyRequests implements CommandHandler {
     if (scope == Scope.REFUSED) {
       return;
     }
+    boolean isRead = code == ClientCommand.TXN && transaction.clauses().isReadOnly();
+    long number =
+        scope == Scope.CROSS_PARTITION ? Pipelines.NO_GROUP : groupOf(request, code, frame);
+    if (isQueued(request, number, isRead, frame, offset, length)) {
+      return;
+    }
     if (scope == Scope.CROSS_PARTITION) {
       coordinate(request, transaction.clauses(), offset, length);
       return;
     }
-    if (code == ClientCommand.TXN && transaction.clauses().isReadOnly()) {
+    if (isRead) {
       readKeys(request, transaction.clauses(), offset, length);
       return;
     }
-    long number = groupOf(request, code, frame);
     GroupService group = routes.get(number);
     if (routes.dispatch(request, group, false, frame, offset, length) != Route.HERE
         || needsLostKey(request, group, code, frame)) {
@@ -583,8 +601,9 @@ public final class KeyRequests implements CommandHandler {
     long hash = matters ? Placement.hash(frame, key, keyLength) : 0;
     boolean hasOtherKeys =
         request.command == ClientCommand.LONG_TXN
-            || (isTransaction && request.ordered() && hasOtherKeys(transaction.clauses()));
-    request.keyHash = hasOtherKeys ? Request.ALL_KEYS : hash;
+            || (isTransaction && matters && hasOtherKeys(transaction.clauses()));
+    request.onlyKeyHash = hasOtherKeys ? Request.ALL_KEYS : hash;
+    request.keyHash = isTransaction && !request.ordered() ? hash : request.onlyKeyHash;
     return placement.groupOf(hash);
   }
 

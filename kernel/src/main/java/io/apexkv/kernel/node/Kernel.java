@@ -317,6 +317,7 @@ public final class Kernel implements Inputs {
     if (haltReason == null) {
       if (!life.isRecovered()) {
         clients.forwards.expire();
+        frontend.pipelines.flush(frontend.requests);
         storage.diskSpace.flush(nowNanos);
       } else {
         time.beginFlush();
@@ -416,11 +417,6 @@ public final class Kernel implements Inputs {
   @Override
   public boolean takesRequest(long connection, int unreadBytes) {
     return frontend.intake.takesRequest(connection, unreadBytes);
-  }
-
-  @Override
-  public boolean hasReceipt(long connection) {
-    return frontend.intake.hasReceipt(connection);
   }
 
   @Override
@@ -576,6 +572,11 @@ public final class Kernel implements Inputs {
     return storage.disk.space().bytes();
   }
 
+  /** The number of keys that peers have reserved here, for pipelines. */
+  public long reservations() {
+    return frontend.reservations.size();
+  }
+
   /** Reports the resources that requests hold, by name. On an idle node, all are zero. */
   public void forEachHeldResource(BiConsumer<String, Long> visitor) {
     clients.admission.forEachHeldResource(visitor);
@@ -585,6 +586,7 @@ public final class Kernel implements Inputs {
     visitor.accept("bytes of cross-partition transactions", frontend.coordinator.reservedBytes());
     visitor.accept("bytes of cross-partition reads", frontend.readCoordinator.reservedBytes());
     visitor.accept("bytes of read sets", frontend.readSets.bytes());
+    visitor.accept("reservations", reservations());
     visitor.accept("pending reads", replicas.services.reads().size());
     visitor.accept("bytes of accepted entries", storage.slabs.acceptedBytes());
   }

@@ -21,6 +21,7 @@ import io.apexkv.kernel.commands.DirectedRequests;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
 import io.apexkv.kernel.commands.LeaseStepRequests;
+import io.apexkv.kernel.commands.Pipelines;
 import io.apexkv.kernel.commands.ReadStepRequests;
 import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
@@ -31,6 +32,7 @@ import io.apexkv.kernel.commands.SessionRequests;
 import io.apexkv.kernel.commands.TxnStepRequests;
 import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
+import io.apexkv.kernel.commands.WindowRequests;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.replica.GroupServices;
@@ -41,6 +43,7 @@ import io.apexkv.kernel.route.Backpressure;
 import io.apexkv.kernel.route.Forwards;
 import io.apexkv.kernel.route.HeldRequests;
 import io.apexkv.kernel.route.ReplicaReads;
+import io.apexkv.kernel.route.Reservations;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.lsm.LsmStore;
 import io.apexkv.kernel.txn.ProxyPoller;
@@ -56,6 +59,8 @@ import java.util.List;
 final class RequestSubsystem {
 
   private final HeldRequests held;
+  final Reservations reservations;
+  final Pipelines pipelines;
   private final ReplicaReads replicaReads;
   final Backpressure intake;
   final WatchService watches;
@@ -106,12 +111,16 @@ final class RequestSubsystem {
     MapService maps = replicas.maps;
     UserService users = replicas.users;
     Limits limits = config.limits();
+    readSets = replicas.histories.readSets;
+    reservations =
+        new Reservations(clock, services, readSets.holdNanos(), config.timing().patienceNanos());
     held =
         new HeldRequests(
             clock,
             traces,
             services,
             replicas.pace,
+            reservations,
             clients.kept,
             clients.scratch,
             admission,
@@ -119,7 +128,8 @@ final class RequestSubsystem {
     replicaReads =
         new ReplicaReads(config.timing(), clock, life, services, clients.link, admission);
     intake = new Backpressure(clock, life, node.pools(), admission, forwards, replicas.pace);
-    Routes routes = new Routes(life, traces, services, maps, forwards, held, admission, answers);
+    Routes routes =
+        new Routes(life, traces, services, maps, forwards, held, reservations, admission, answers);
 
     Metrics metrics = admission.metrics();
     int offered = cluster.levels.offered();
@@ -143,9 +153,11 @@ final class RequestSubsystem {
     coordinator = new TxnCoordinator(config, node.seed(), clock, life, steps, admission, answers);
     txnRecovery = new TxnRecovery(config, clock, life, services, coordinator);
     proxies = new ProxyPoller(config.placement(), clock, life, services, steps);
-    readSets = replicas.histories.readSets;
     readCoordinator =
         new ReadCoordinator(config, node.seed(), clock, life, steps, readSets, admission, answers);
+    pipelines =
+        new Pipelines(
+            config, clock, admission, answers, forwards, steps, maps, readSets.holdNanos());
     KeyRequests keys =
         new KeyRequests(
             config,
@@ -156,7 +168,8 @@ final class RequestSubsystem {
             routes,
             replicaReads,
             coordinator,
-            readCoordinator);
+            readCoordinator,
+            pipelines);
     keyspaces = new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces);
     List<CommandHandler> others =
         List.of(
@@ -165,6 +178,7 @@ final class RequestSubsystem {
             keyspaces,
             watches,
             new ReadStepRequests(answers, routes, replicas.histories),
+            new WindowRequests(config.placement(), answers, routes, reservations),
             new LeaseStepRequests(answers, routes),
             new TxnStepRequests(config, answers, routes, maps, coordinator),
             new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
@@ -239,6 +253,7 @@ final class RequestSubsystem {
     replicas.appliers.beginFlush();
     replicas.services.flushDamagedReads();
     readSets.flush();
+    reservations.flush();
     held.flush(requests);
     replicaReads.flush(requests);
     clients.forwards.flush(requests);
@@ -254,6 +269,7 @@ final class RequestSubsystem {
     readCoordinator.flush();
     directed.flush();
     boolean hadSteps = steps.flush(requests);
+    pipelines.flush(requests);
     storage.diskSpace.applied(usedBytes);
     storage.lsm.served(usedBytes);
     refreshGroupZero();
@@ -320,6 +336,8 @@ final class RequestSubsystem {
     deadline = Math.min(deadline, replicaReads.nextDeadlineNanos());
     deadline = Math.min(deadline, readCoordinator.nextDeadlineNanos());
     deadline = Math.min(deadline, readSets.nextDeadlineNanos());
+    deadline = Math.min(deadline, reservations.nextDeadlineNanos());
+    deadline = Math.min(deadline, pipelines.nextDeadlineNanos());
     deadline = Math.min(deadline, proxies.nextDeadlineNanos());
     deadline =
         Math.min(
@@ -342,7 +360,8 @@ final class RequestSubsystem {
     replicaReads.audit();
     clients.forwardAnswers.audit();
     clients.order.audit();
-    long queued = held.audit() + clients.forwards.audit() + keyspaces.pending();
+    reservations.audit();
+    long queued = pipelines.audit() + held.audit() + clients.forwards.audit() + keyspaces.pending();
     clients.admission.audit(
         queued + replicas.services.reads().size() + replicas.services.pendingWrites());
   }

@@ -69,6 +69,9 @@ public final class LeadershipTransfer {
 
   private boolean holdsRequests;
 
+  /** Whether peers have reserved keys. Their requests would fail at the next leader. */
+  private boolean isReserved;
+
   private long failsAtNanos;
   private long failedNanos = Long.MIN_VALUE;
 
@@ -104,7 +107,16 @@ public final class LeadershipTransfer {
 
   /** Whether new requests must wait for the end of a hand-over. */
   public boolean holdsRequests() {
-    return target != null && holdsRequests;
+    return target != null && holdsRequests && !isReserved;
+  }
+
+  /** A hand-over waits for all reservations. Returns whether one is under way. */
+  public boolean setReserved(long nowNanos, boolean hasReservations) {
+    if (isReserved && !hasReservations && target != null) {
+      failsAtNanos = nowNanos + timeoutNanos;
+    }
+    isReserved = hasReservations;
+    return target != null;
   }
 
   /**
@@ -196,7 +208,7 @@ public final class LeadershipTransfer {
   void send(long nowNanos, GroupWriter writer) {
     consider(nowNanos);
     Replica to = target;
-    if (to == null) {
+    if (to == null || isReserved) {
       return;
     }
     if (!successors.isReady(nowNanos, to)) {
@@ -246,12 +258,12 @@ public final class LeadershipTransfer {
   }
 
   long nextDeadlineNanos() {
-    return target == null ? TimerQueue.NONE : failsAtNanos;
+    return target == null || isReserved ? TimerQueue.NONE : failsAtNanos;
   }
 
   void onTime(long nowNanos) {
     Replica to = target;
-    if (to != null && nowNanos >= failsAtNanos) {
+    if (to != null && !isReserved && nowNanos >= failsAtNanos) {
       listener.trace(Trace.HAND_OVER_FAILED, view.group(), view.term(), to.node());
       failedNanos = nowNanos;
       to.health.takeoverFailed(nowNanos);

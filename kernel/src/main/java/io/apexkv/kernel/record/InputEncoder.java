@@ -158,11 +158,6 @@ public final class InputEncoder implements Inputs {
   }
 
   @Override
-  public boolean hasReceipt(long connection) {
-    return target.hasReceipt(connection);
-  }
-
-  @Override
   public long bootId() {
     return target.bootId();
   }

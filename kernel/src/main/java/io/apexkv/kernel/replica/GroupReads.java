@@ -89,6 +89,17 @@ public final class GroupReads implements Applier.Reads {
     register(Math.max(tick, dependencies.indexFor(slot)), slot);
   }
 
+  /**
+   * The space that a peer's GET of a key will need for its answer; -1 if it cannot be promised.
+   *
+   * @param writtenBytes the size of the largest write that may come before the GET
+   */
+  public int promisable(Request from, ByteBuffer key, int writtenBytes) {
+    long hash = engine.hash(key, 0, key.capacity());
+    int largestBytes = Math.max(writtenBytes, writes.largestBytes());
+    return readAnswers.promisable(from, engine, hash, key, key.capacity(), largestBytes);
+  }
+
   private void register(long index, int slot) {
     raft.registerRead(clock.nowNanos(), Math.max(index, writes.promisedIndex()), slot);
   }

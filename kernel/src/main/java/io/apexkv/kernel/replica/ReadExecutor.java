@@ -77,7 +77,7 @@ final class ReadExecutor {
 
   /**
    * Whether a read can keep its place. A GET cannot if its value is long, or if its answer may find
-   * no room on the way to a peer.
+   * no room on the way to a peer. A reserved GET has passed that test before.
    *
    * @param writtenBytes the size of the largest pending write, which may replace the value
    */
@@ -86,21 +86,27 @@ final class ReadExecutor {
     if (!read.isGet()) {
       return true;
     }
-    ByteBuffer key = reads.key(slot);
-    int length = reads.keyLength(slot);
+    int bytes =
+        promisable(
+            read, engine, reads.hash(slot), reads.key(slot), reads.keyLength(slot), writtenBytes);
+    reads.promise(slot, Math.max(bytes, read.promisedBytes));
+    return bytes >= 0 || read.isReserved();
+  }
+
+  /** The space that a GET's answer needs on its way; -1 if that cannot be promised. */
+  int promisable(
+      Request to, Engine engine, long hash, ByteBuffer key, int length, int writtenBytes) {
     int valueBytes =
-        switch (engine.peek(reads.hash(slot), key, 0, length, value)) {
+        switch (engine.peek(hash, key, 0, length, value)) {
           case ABSENT -> 0;
           case PRESENT -> value.fullLength();
           case UNKNOWN -> engine.maxValueBytes(key, 0, length);
         };
-    if (valueBytes > SHORT_VALUE_BYTES || !read.forwarded()) {
-      return valueBytes <= SHORT_VALUE_BYTES;
+    if (valueBytes > SHORT_VALUE_BYTES || !to.forwarded()) {
+      return valueBytes <= SHORT_VALUE_BYTES ? 0 : -1;
     }
     int bytes = Math.max(valueBytes, writtenBytes) + ANSWER_HEAD_BYTES;
-    boolean hasRoom = answers.mayPromise(read, reads.promisedBytes() + bytes);
-    reads.promise(slot, hasRoom ? bytes : 0);
-    return hasRoom;
+    return answers.mayPromise(to, reads.promisedBytes() + bytes) ? bytes : -1;
   }
 
   /** About how long the answer would be. A page or a transaction counts as the longest value. */

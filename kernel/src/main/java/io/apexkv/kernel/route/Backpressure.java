@@ -8,6 +8,7 @@ import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Connection;
 import io.apexkv.kernel.replica.LogThrottle;
+import io.apexkv.kernel.wire.WindowStep;
 
 /**
  * Advises the host which client connections to read from. Other requests stay in their sockets, so
@@ -56,14 +57,10 @@ public final class Backpressure {
         && hasBufferSpace(connection);
   }
 
-  /** See {@link io.apexkv.kernel.Inputs#hasReceipt}. */
-  public boolean hasReceipt(long id) {
-    Connection connection = admission.connection(id);
-    return connection != null && connection.lastReceipt == connection.orderedRequests;
-  }
-
   private static boolean hasShortQueue(Connection connection) {
-    return connection.heldRequests == 0 && connection.pendingRequests < connection.window;
+    return connection.heldRequests == 0
+        && connection.pendingRequests < connection.window
+        && connection.queuedRequests < 2 * WindowStep.MAX_REQUESTS;
   }
 
   /**

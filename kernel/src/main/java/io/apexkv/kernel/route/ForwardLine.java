@@ -41,6 +41,9 @@ final class ForwardLine {
   /** A request has timed out, and there was no answer and no new leader since. */
   boolean hasTimedOut;
 
+  /** Since when the group has had no leader within reach; {@link Long#MAX_VALUE} if it has one. */
+  long lostNanos = Long.MAX_VALUE;
+
   /** It had no room for the answer to a read, which has to be sent again. */
   boolean hadNoRoom;
 
@@ -76,7 +79,10 @@ final class ForwardLine {
   }
 
   int streamOf(Request request) {
-    return usesStreams ? (int) request.origin : 0;
+    if (request.isReserved()) {
+      return request.stream;
+    }
+    return usesStreams ? (int) request.origin & Integer.MAX_VALUE : 0;
   }
 
   /** Puts one that was sent behind all that were. */

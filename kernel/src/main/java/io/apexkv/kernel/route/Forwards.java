@@ -65,6 +65,12 @@ public final class Forwards implements RequestRerouter {
   /** Whether requests waited in the last flush for a leader that was not to be reached. */
   private boolean lacksLeader;
 
+  private final int groupCount;
+  private long lookedNanos = Long.MIN_VALUE;
+
+  /** Groups that lost their leader by then were down too while the last request timed out. */
+  private long outageNanos = Long.MIN_VALUE;
+
   /** Whether requests that waited are being served here. */
   private boolean serving;
 
@@ -88,6 +94,7 @@ public final class Forwards implements RequestRerouter {
     this.answers = answers;
     patienceNanos = config.timing().patienceNanos();
     windowBytes = config.memory().chunkBytes() / 2;
+    groupCount = config.groups();
     usesStreams = config.placement().partitions() > 1;
   }
 
@@ -95,7 +102,9 @@ public final class Forwards implements RequestRerouter {
   Route add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
     ForwardLine line = line(group);
     follow(line);
-    if (request.getsReceipt && line.hasTimedOut && !isReachable(line)) {
+    if (request.getsReceipt
+        && (line.hasTimedOut || line.lostNanos <= outageNanos)
+        && !isReachable(line)) {
       // Its connection's requests to other groups would wait for each such timeout.
       answers.error(request, "NO_LEADER: group " + group + " has had no leader for seconds");
       return Route.ANSWERED;
@@ -140,6 +149,21 @@ public final class Forwards implements RequestRerouter {
     }
     follow(line(group));
     return line(group).firstWaiting() != null || line(group).awaitsOldLeader;
+  }
+
+  /** The other node to which a group's requests would go now; 0 if there is none. */
+  public int reachableLeader(long group) {
+    if (!life.isServing() || groups.group(group).isLeader()) {
+      return 0;
+    }
+    ForwardLine line = line(group);
+    follow(line);
+    return isReachable(line) ? line.leader : 0;
+  }
+
+  /** The term of that leader. */
+  public long term(long group) {
+    return line(group).term;
   }
 
   /** The leader's answer to a forwarded request. */
@@ -222,6 +246,9 @@ public final class Forwards implements RequestRerouter {
   public void flush(Retry here) {
     full = false;
     lacksLeader = false;
+    if (usesStreams && life.isServing() && clock.nowNanos() >= lookedNanos + patienceNanos / 16) {
+      noteLostLeaders();
+    }
     for (int i = busy.first(); i >= 0; i = busy.next(i)) {
       ForwardLine line = busy.valueAt(i);
       follow(line);
@@ -237,6 +264,16 @@ public final class Forwards implements RequestRerouter {
       if (line.isEmpty()) {
         busy.remove(line.group);
       }
+    }
+  }
+
+  private void noteLostLeaders() {
+    lookedNanos = clock.nowNanos();
+    for (int number = 1; number <= groupCount; number++) {
+      Group group = groups.group(number);
+      boolean hasLeader = group.isLeader() || link.isConnected(group.leaderNode());
+      ForwardLine line = line(number);
+      line.lostNanos = hasLeader ? Long.MAX_VALUE : Math.min(line.lostNanos, lookedNanos);
     }
   }
 
@@ -340,6 +377,9 @@ public final class Forwards implements RequestRerouter {
     forward.given = true;
     forward.number = link.takeNumber();
     underWay.put(forward.number, forward);
+    if (forward.request.isReserved()) {
+      release(forward); // as after a receipt
+    }
     return true;
   }
 
@@ -364,6 +404,7 @@ public final class Forwards implements RequestRerouter {
     while (first != null && first.request.startedNanos + patienceNanos <= clock.nowNanos()) {
       line.removeFirst();
       line.hasTimedOut = true;
+      outageNanos = clock.nowNanos() - patienceNanos / 2;
       underWay.remove(first.number);
       giveUp(first);
       recycle(first);

@@ -23,7 +23,7 @@ import java.util.ArrayDeque;
 
 /**
  * Queues requests at a group's leader, and later handles them in arrival order. They wait for one
- * of four things:
+ * of five things:
  *
  * <ul>
  *   <li><b>Log capacity</b> ({@link ProposalGate#holds}). A write waits, with all later requests of
@@ -31,9 +31,10 @@ import java.util.ArrayDeque;
  *       still no capacity.
  *   <li><b>Keys that a cross-partition transaction locks, or a read holds.</b> Other connections
  *       pass such a request: see {@link LockWaits}.
- *   <li><b>The end of a backup's pause.</b> The steps of two-phase commit pass the paused writes,
- *       so that running transactions finish. A PREPARE fails on a locked key then, because a queue
- *       could outlast the pause.
+ *   <li><b>Keys that a pipeline has {@linkplain Reservations reserved}.</b> Likewise.
+ *   <li><b>The end of a backup's pause.</b> Reserved requests and the steps of two-phase commit
+ *       pass the paused writes, so that running transactions finish. A PREPARE fails on a locked
+ *       key then, because a queue could outlast the pause.
  *   <li><b>The end of a leadership transfer.</b> Then they learn of the next leader, or this node
  *       serves them after all. A rejection would promise a peer that this node accepts nothing more
  *       in this term ({@link ForwardLine}), but a transfer may fail. Requests without flags wait in
@@ -70,6 +71,7 @@ public final class HeldRequests {
   private final Admission admission;
   private final Answers answers;
   private final GroupServices groups;
+  private final Reservations reservations;
   private final KeptFrames kept;
   private final ByteBuffer scratch;
 
@@ -89,6 +91,7 @@ public final class HeldRequests {
       TraceQueue traces,
       GroupServices groups,
       LogThrottle pace,
+      Reservations reservations,
       KeptFrames kept,
       ByteBuffer scratch,
       Admission admission,
@@ -97,6 +100,7 @@ public final class HeldRequests {
     this.traces = traces;
     this.groups = groups;
     this.pace = pace;
+    this.reservations = reservations;
     this.kept = kept;
     this.scratch = scratch;
     this.admission = admission;
@@ -105,6 +109,11 @@ public final class HeldRequests {
 
   public boolean isEmpty() {
     return lines.isEmpty();
+  }
+
+  boolean isEmpty(long group) {
+    Line line = lines.get(group);
+    return line == null || line.requests.isEmpty();
   }
 
   /** Whether the request that is being handled comes from here. None may be put before it. */
@@ -121,9 +130,11 @@ public final class HeldRequests {
   /**
    * An origin, its stream, and a mode. Behind a request of the other mode, a request without flags
    * would overtake its predecessors, which wait in {@link Forwards} during a leadership transfer.
+   * All reserved requests of a peer have one lane, because they may share keys.
    */
   private static long lane(Request request) {
-    long source = request.origin - ((long) request.stream << Integer.SIZE);
+    long stream = request.isReserved() ? -1 : request.stream;
+    long source = request.origin - (stream << Integer.SIZE);
     return isStep(request) ? STEP_LANE : 2 * source + (request.ordered() ? 1 : 0);
   }
 
@@ -132,8 +143,11 @@ public final class HeldRequests {
     return request.command == ClientCommand.TXN_STEP;
   }
 
-  /** Whether a request must wait for a key that a cross-partition transaction locks. */
+  /** Whether a request must wait for a key that a transaction locks, or a pipeline reserves. */
   boolean meetsLock(Request request, GroupService group, ByteBuffer frame, int offset, int length) {
+    if (!releasing && reservations.blocks(request, group.number(), isEmpty(group.number()))) {
+      return true;
+    }
     if (releasing || request.isCoordinated || (group.locks().isEmpty() && !isStep(request))) {
       return false;
     }
@@ -279,7 +293,8 @@ public final class HeldRequests {
     Request request = held.request;
     LockWaits lockWaits = line.lockWaits;
     if (((!isStep(request) || held.isLaterSlice) && lockWaits.hasLane(held.keyLane))
-        || (!isStep(request) && isPaused(group, held))) {
+        || (!isStep(request) && !request.isReserved() && isPaused(group, held))
+        || (group.raft().isLeader() && reservations.blocks(request, group.number(), false))) {
       lockWaits.skip(held, held.keyLane);
     } else if (!hasConflict(group, lockWaits, held)) {
       takeUnlocked(group, line, held, here);

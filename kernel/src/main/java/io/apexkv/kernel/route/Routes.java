@@ -34,6 +34,7 @@ public final class Routes {
   private final GroupServices groups;
   private final Forwards forwards;
   private final HeldRequests held;
+  private final Reservations reservations;
   private final MapService maps;
 
   public Routes(
@@ -43,6 +44,7 @@ public final class Routes {
       MapService maps,
       Forwards forwards,
       HeldRequests held,
+      Reservations reservations,
       Admission admission,
       Answers answers) {
     this.life = life;
@@ -51,6 +53,7 @@ public final class Routes {
     this.maps = maps;
     this.forwards = forwards;
     this.held = held;
+    this.reservations = reservations;
     this.admission = admission;
     this.answers = answers;
   }
@@ -75,12 +78,41 @@ public final class Routes {
     return groups.get(number);
   }
 
+  /** Whether a group's keys may be reserved: it is led here, and nothing waits for it. */
+  public boolean mayReserve(GroupService group) {
+    return life.isServing()
+        && group.raft().leadsUpToDate()
+        && !group.raft().leadershipTransfer().isUnderWay()
+        && !group.gate().isPaused()
+        && !group.locks().hasHolds()
+        && held.isEmpty(group.number());
+  }
+
+  /** Whether a group has reservations, for which the caller then waits. */
+  public boolean awaitsReservations(long group) {
+    return reservations.delays(group);
+  }
+
   /**
    * Holds, forwards or answers a request, unless it can be served here and now.
    *
    * @param read whether the request changes nothing
    */
   public Route dispatch(
+      Request request, GroupService group, boolean read, ByteBuffer frame, int offset, int length) {
+    if (!request.forwarded() || !request.isReserved()) {
+      return route(request, group, read, frame, offset, length);
+    }
+    if (!reservations.covers(request)) {
+      answers.error(request, "BUSY: the request came too late for its place in the pipeline");
+      return Route.ANSWERED;
+    }
+    Route route = route(request, group, read, frame, offset, length);
+    reservations.settle(request, route);
+    return route;
+  }
+
+  private Route route(
       Request request, GroupService group, boolean read, ByteBuffer frame, int offset, int length) {
     long number = group.number();
     // Requests that wait for a locked key must not keep out the step that unlocks it.
@@ -93,7 +125,7 @@ public final class Routes {
     boolean needsRoom = !read && request.command != ClientCommand.TRANSFER_LEADER;
     admission.noteArrival(request, needsRoom && group.raft().isLeader());
     String lost = group.raft().isLeader() ? LostKeys.errorIfBlocked(group.state().engine()) : null;
-    if (life.state() == NodeState.STOPPING) {
+    if (life.state() == NodeState.STOPPING && !request.isReserved()) {
       answers.error(request, life.refusal());
     } else if (lost != null && request.command != ClientCommand.TRANSFER_LEADER) {
       answers.error(request, lost);

@@ -6,6 +6,7 @@
  *   led here                    the caller serves it
  *   led here, but no capacity   HeldRequests
  *   led elsewhere, or nowhere   Forwards, or a REDIRECT if the client wants that
+ *   led here, but reserved      HeldRequests, until the Reservations end
  *   a read for this replica     ReplicaReads
  * </pre>
  *

@@ -64,6 +64,12 @@ public final class ClientFrame {
    */
   public static final int FLAG_DIRECTED = 128;
 
+  /**
+   * Flag beside {@link #FLAG_PIPELINED}: the request takes effect after all earlier ones of its
+   * connection. The node keeps that order, and sends the client no receipt.
+   */
+  public static final int FLAG_IN_ORDER = 128;
+
   /** The flags that only reads of a key may have, and only one of them. */
   public static final int READ_FLAGS = FLAG_REPLICA | FLAG_STALE;
 
@@ -150,6 +156,7 @@ public final class ClientFrame {
     int ownFlags = (mayOmitValue ? FLAG_LENGTH : 0) | (mayBePipelined ? FLAG_PIPELINED : 0);
     ownFlags |=
         ClientCommand.mayBeDirected(command) && sender(buffer, offset) != 0 ? FLAG_DIRECTED : 0;
+    ownFlags |= mayBePipelined && (flags & FLAG_PIPELINED) != 0 ? FLAG_IN_ORDER : 0;
     if ((flags & ~KNOWN_FLAGS & ~ownFlags) != 0) {
       return "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist";
     }

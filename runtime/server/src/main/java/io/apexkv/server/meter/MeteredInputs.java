@@ -134,11 +134,6 @@ public final class MeteredInputs implements Inputs {
   }
 
   @Override
-  public boolean hasReceipt(long connection) {
-    return kernel.hasReceipt(connection);
-  }
-
-  @Override
   public long bootId() {
     return kernel.bootId();
   }

@@ -186,11 +186,6 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     return owed > 0;
   }
 
-  @Override
-  public boolean hasReceipt() {
-    return clients.hasReceipt(id);
-  }
-
   private void waitForTurn(long nowNanos) {
     waitsForTurn = true;
     if (owed == 0 && !codec.readsLate()) {

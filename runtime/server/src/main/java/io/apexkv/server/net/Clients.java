@@ -123,10 +123,6 @@ final class Clients {
     Objects.requireNonNull(kernel).request(transport.nowNanos(), client, frame, offset, length);
   }
 
-  boolean hasReceipt(long client) {
-    return Objects.requireNonNull(kernel).hasReceipt(client);
-  }
-
   /** A codec has done a step without a request, such as CONFIG GET. Some take 200 us. */
   void ownStep() {
     left -= Math.max(1, bounds.batchRequests() / MOST_OWN_STEPS);

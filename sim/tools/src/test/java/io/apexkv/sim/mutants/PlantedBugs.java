@@ -73,7 +73,7 @@ final class PlantedBugs {
       edit("raft.Standing", "if (other != leader || draining) {", "if (true) {");
 
   static final List<Edit> HAND_OVER_HOLDS_NOTHING =
-      edit("raft.LeadershipTransfer", "return target != null && holdsRequests;", "return false;");
+      edit("raft.LeadershipTransfer", "target != null && holdsRequests && !isReserved;", "false;");
 
   static final List<Edit> TAKES_OVER_WITHOUT_CONSENT =
       edit("raft.Takeover", "count.hasGranted(leader)", "true");

@@ -38,7 +38,7 @@ public enum ExtraWorkload {
   COUNTS,
   /** The second quorum keyspace is sloppy, and leaves a server free to keep hints. */
   HINTS,
-  /** Ordered requests ask for receipts, as those of the Redis port do. */
+  /** Ordered requests ask for receipts, and count as returned with them. */
   RECEIPTS,
   /** The clients of watches and locks reach one node at a time, as through a forwarded port. */
   ONE_PORT,
@@ -55,7 +55,9 @@ public enum ExtraWorkload {
    * The founders start at the oldest level, and their first map raises it and allows
    * cross-partition transactions. A separate {@link SwarmOption} enables this.
    */
-  NEW_CLUSTER;
+  NEW_CLUSTER,
+  /** Clients send pipelines across partitions. Its feature adds this to some plans. */
+  PIPELINES;
 
   /** The default for a scenario that names no workloads. */
   public static final List<ExtraWorkload> USUAL = List.of(LOCKS, SCANS, WATCHES, HIDDEN_KEYS);

@@ -17,6 +17,7 @@ import io.apexkv.sim.feature.locks.LockFeature;
 import io.apexkv.sim.feature.membership.MembershipFeature;
 import io.apexkv.sim.feature.parking.ParkingFeature;
 import io.apexkv.sim.feature.placement.ZoneLossFeature;
+import io.apexkv.sim.feature.plain.PipelineFeature;
 import io.apexkv.sim.feature.plain.PlainFeature;
 import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
@@ -72,6 +73,7 @@ public final class Features {
           UserFeature.KIND,
           CrossPartitionFeature.KIND,
           AtomicScanFeature.KIND,
+          PipelineFeature.KIND,
           ParkingFeature.KIND,
           DiskCorruptionFeature.KIND,
           RaftFeature.KIND,

@@ -105,11 +105,6 @@ public interface Codec {
     /** Whether a request of this connection waits for its answer. */
     boolean isOwed();
 
-    /** See {@link io.apexkv.kernel.Inputs#hasReceipt}. */
-    default boolean hasReceipt() {
-      return false;
-    }
-
     /** The client wants to leave. The connection closes after all answers. */
     void end();
 

@@ -158,8 +158,6 @@ final class CommandBatch implements Errand {
       return step(running);
     } else if (next >= end || isBroken) {
       return !talk.isOwed() && beginRound();
-    } else if (!talk.mayRequest(units.get(next).group())) {
-      return false;
     }
     if (!send(units.get(next))) {
       end = next;
@@ -195,7 +193,7 @@ final class CommandBatch implements Errand {
           || !(isFinal || chain(transaction, unit.group()))) {
         return false;
       }
-      transaction.sendAtOnce(unit.group(), /* predicts= */ !isFinal);
+      transaction.sendAtOnce(/* predicts= */ !isFinal);
       sent.addLast(new Sent(transaction, isFinal));
       next++;
       return true;

@@ -39,10 +39,9 @@ final class Conversation {
   private int requests;
   private int owed;
 
-  /** How many of the last requests may lack both receipt and answer. They are for one group. */
-  private int unplaced;
+  /** Whether the requests in flight ask the kernel to keep their order across groups. */
+  private boolean isInOrder;
 
-  private long lastGroup;
   private long errandBytes;
 
   /**
@@ -78,33 +77,17 @@ final class Conversation {
   }
 
   /**
-   * Sends the port's frame, unless it could overtake a request to another group. Its answer will
-   * become a reply of this form.
+   * Sends the port's frame, which may follow others in flight. Its answer will become a reply of
+   * this form.
    *
    * @param copiesValue whether it stores a value that depends on the old one's length
    */
-  boolean tryRequest(long group, ReplyForm form, boolean copiesValue) {
-    if (!mayRequest(group)) {
-      return false;
+  void pipeline(ReplyForm form, boolean copiesValue) {
+    isInOrder = (isInOrder && isOwed()) || (isPipelining && keyspace == null && port.keepsOrder());
+    if (isInOrder || (isPipelining && copiesValue)) {
+      port.frame.markPipelined(isInOrder);
     }
-    if (isPipelining && (isOrdered() || copiesValue)) {
-      port.frame.markPipelined();
-    }
-    lastGroup = group;
     request(form);
-    if (unplaced == 1 && isPipelining && sink().hasReceipt()) {
-      unplaced = 0;
-    }
-    return true;
-  }
-
-  /** Whether a request to this group could overtake none to another group. */
-  boolean mayRequest(long group) {
-    return unplaced == 0 || group == lastGroup || !isOrdered();
-  }
-
-  private boolean isOrdered() {
-    return keyspace == null && port.keepsOrder();
   }
 
   /**
@@ -135,7 +118,6 @@ final class Conversation {
 
   private void send(ReplyForm form) {
     owed++;
-    unplaced++;
     int count = ++requests & COUNT_MASK;
     port.frame.send(form.ordinal() << COUNT_BITS | count, sink());
   }
@@ -143,20 +125,7 @@ final class Conversation {
   /** Counts the answer with this sequence, and returns the form that its request named. */
   ReplyForm answered(int sequence) {
     owed--;
-    unplaced = Math.min(unplaced, owed);
     return ReplyForm.of(sequence >>> COUNT_BITS);
-  }
-
-  /** Takes a receipt. After a request that gets none, only answers count. */
-  void placed(int sequence) {
-    if (((requests - unplaced + 1 - sequence) & COUNT_MASK) == 0) {
-      unplaced--;
-    }
-  }
-
-  /** Whether a request may still be overtaken by one to another group. */
-  boolean hasUnplaced() {
-    return unplaced > 0;
   }
 
   /** Whether a request waits for its answer. */

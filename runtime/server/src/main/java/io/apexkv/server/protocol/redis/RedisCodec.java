@@ -12,9 +12,8 @@ import java.nio.ByteBuffer;
  * protocol: an array or a line with CR LF is Redis', and a line with LF alone is text.
  *
  * <p>A command that needs one request, once, is sent as it comes. The request's sequence tells the
- * form of its reply, so nothing is kept or allocated for it. A group keeps the order of its
- * requests. A request to another group first waits for the {@linkplain ClientAnswer#RECEIPT
- * receipts} or answers of the earlier ones, which takes no disk write.
+ * form of its reply, so nothing is kept or allocated for it. The kernel keeps their {@linkplain
+ * ClientFrame#FLAG_IN_ORDER order}.
  *
  * <p>Every other command <em>takes its turn</em>: it stays in the input until all earlier commands
  * are answered. Later ones stay there until it has ended. So no command overtakes another.
@@ -303,13 +302,10 @@ public final class RedisCodec implements Codec {
   @Override
   public void answer(ByteBuffer frame, int offset, int length, ByteSink to) {
     if (ClientFrame.command(frame, offset) == ClientAnswer.RECEIPT) {
-      talk.placed(ClientFrame.sequence(frame, offset));
-      isWaiting &= talk.hasUnplaced();
       return;
     }
-    boolean hadUnplaced = talk.hasUnplaced();
     ReplyForm form = talk.answered(ClientFrame.sequence(frame, offset));
-    isWaiting &= hadUnplaced ? talk.hasUnplaced() : talk.isOwed();
+    isWaiting &= talk.isOwed();
     if (isDropped || failure != null) {
       return;
     }

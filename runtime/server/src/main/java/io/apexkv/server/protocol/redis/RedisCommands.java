@@ -15,8 +15,7 @@ final class RedisCommands {
    * Sends a command's request, if one request is all that it will ever need. Such commands need not
    * wait for earlier answers.
    *
-   * @return false if the command has to wait, or to {@link #begin} in its turn; also if it is
-   *     invalid
+   * @return false if the command has to {@link #begin} in its turn; also if it is invalid
    */
   static boolean request(RedisWords words, Conversation talk) {
     try {
@@ -43,7 +42,8 @@ final class RedisCommands {
       if (form != ReplyForm.VALUE && !(form == ReplyForm.LENGTH && talk.isInQuorumKeyspace())) {
         port.frame.omitValue();
       }
-      return talk.tryRequest(port.plan.groupOf(words, 1), form, copiesValue);
+      talk.pipeline(form, copiesValue);
+      return true;
     } catch (RedisError invalid) {
       return false;
     }

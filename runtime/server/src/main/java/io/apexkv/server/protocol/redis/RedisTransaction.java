@@ -181,8 +181,8 @@ final class RedisTransaction implements Errand {
     return reads.unwatched();
   }
 
-  /** Sends the plan to a group that the connection {@linkplain Conversation#mayRequest may ask}. */
-  void sendAtOnce(long group, boolean predicts) {
+  /** Sends the plan, although earlier requests may be in flight. */
+  void sendAtOnce(boolean predicts) {
     plan.build(conversation.port.frame);
     if (plan.get(0).wantsLength || plan.get(0).wantsPresence) {
       conversation.port.frame.omitValue();
@@ -192,7 +192,7 @@ final class RedisTransaction implements Errand {
       reads.predict();
     }
     conversation.hold(INSTANCE_BYTES + (long) plan.count() * CLAUSE_BYTES + reads.takeHeapBytes());
-    conversation.tryRequest(group, ReplyForm.OK, copiesValue);
+    conversation.pipeline(ReplyForm.OK, copiesValue);
   }
 
   /** Reads the else branch of that request. */

@@ -61,8 +61,8 @@ final class RequestFrame {
     flags = command == ClientCommand.GET ? ClientFrame.FLAG_LENGTH : 0;
   }
 
-  void markPipelined() {
-    flags |= ClientFrame.FLAG_PIPELINED;
+  void markPipelined(boolean isInOrder) {
+    flags |= ClientFrame.FLAG_PIPELINED | (isInOrder ? ClientFrame.FLAG_IN_ORDER : 0);
   }
 
   /** A whole SCAN of keys without values, forwards. */

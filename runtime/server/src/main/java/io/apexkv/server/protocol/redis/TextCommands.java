@@ -50,9 +50,7 @@ final class TextCommands {
     return at;
   }
 
-  /**
-   * Sends the request of a valid GET, SET or DEL. False for any other line, or if it has to wait.
-   */
+  /** Sends the request of a valid GET, SET or DEL. False for any other line. */
   static boolean request(RedisWords words, Conversation talk) {
     RequestFrame frame = talk.port.frame;
     ReplyForm form;
@@ -68,7 +66,8 @@ final class TextCommands {
     } else {
       return false;
     }
-    return talk.tryRequest(talk.port.plan.groupOf(words, 1), form, /* copiesValue= */ false);
+    talk.pipeline(form, /* copiesValue= */ false);
+    return true;
   }
 
   private static boolean hasOptions(RedisWords set) {

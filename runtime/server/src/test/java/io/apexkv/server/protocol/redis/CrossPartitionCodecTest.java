@@ -234,14 +234,19 @@ class CrossPartitionCodecTest {
   }
 
   @Test
-  void atLevel4APipelineWaitsForNoReceipt() {
+  void atLevel4APipelineAsksForNoOrder() {
     level = ClusterLevel.OLDEST;
     client.receive("SET a 1\r\nSET b 1\r\n");
-    assertEquals(List.of(ClientCommand.PUT, ClientCommand.PUT), pending());
 
     level = Compatibility.PROGRAM_LEVEL;
     client.receive("SET a 2\r\n");
-    assertEquals(2, pending().size());
+    assertEquals(List.of(false, false, true), asksForOrder());
+  }
+
+  private List<Boolean> asksForOrder() {
+    return client.requests.stream()
+        .map(frame -> ClientFrame.hasFlag(frame, 0, ClientFrame.FLAG_IN_ORDER))
+        .toList();
   }
 
   @ParameterizedTest
@@ -272,7 +277,7 @@ class CrossPartitionCodecTest {
     assertEquals(0, splits);
     assertEquals(List.of(), pending());
     client.receive("SET a 1\r\nSET b 1\r\n");
-    assertEquals(1, pending().size());
+    assertEquals(List.of(true, true), asksForOrder());
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Placement;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pipelines with a scripted kernel. Keys a and b are in different partitions. */
 class PipelineCodecTest {
+  private static final int IN_ORDER = ClientFrame.FLAG_PIPELINED | ClientFrame.FLAG_IN_ORDER;
+
   private ScriptedConnection client = connect(RedisAtomicity.WHOLE);
 
   private static ScriptedConnection connect(RedisAtomicity atomicity) {
@@ -27,22 +30,21 @@ class PipelineCodecTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"SET a 1\r\nGET a\r\nDEL b\r\n", "SET a 1\nGET a\nDEL b\n"})
-  void anotherPartitionWaitsForAllReceipts(String commands) {
+  void theKernelKeepsTheOrder(String commands) {
     client.receive(commands);
-    assertEquals(List.of(ClientCommand.PUT, ClientCommand.GET), pending());
-    client.receipt(0);
-    assertEquals(2, pending().size());
-    client.receipt(1);
     assertEquals(List.of(ClientCommand.PUT, ClientCommand.GET, ClientCommand.DEL), pending());
-    assertEquals("", client.replies());
+    assertEquals(Collections.nCopies(3, IN_ORDER), flags());
   }
 
   @Test
-  void aLaterReceiptDoesNotStandForAnEarlierRequest() {
-    client.receive("GET a\r\nSET a 1\r\nDEL b\r\n");
-    client.receipt(1);
-    client.receipt(1);
-    assertEquals(List.of(ClientCommand.GET, ClientCommand.PUT), pending());
+  void onlyACommandThatComesAloneHasNoFlags() {
+    client.receive("SET a 1\r\n");
+    client.receive("SET b 1\r\n");
+    assertEquals(List.of(0, IN_ORDER), flags());
+  }
+
+  private List<Integer> flags() {
+    return client.requests.stream().map(frame -> ClientFrame.flags(frame, 0)).toList();
   }
 
   @Test
@@ -60,11 +62,7 @@ class PipelineCodecTest {
   void noWriteWaitsForAnAnswer(String command) {
     client.receive(
         (command.replace("K", "a") + "\r\n" + command.replace("K", "b") + "\r\n").repeat(50));
-    for (int i = 0; i < 100; i++) {
-      assertEquals(i + 1, pending().size());
-      assertEquals(ClientFrame.FLAG_PIPELINED, ClientFrame.flags(client.requests.getLast(), 0));
-      client.receipt(i);
-    }
+    assertEquals(Collections.nCopies(100, IN_ORDER), flags());
   }
 
   @Test
@@ -87,10 +85,9 @@ class PipelineCodecTest {
   }
 
   @Test
-  void anExecWaitsForTheReceiptOfAnotherPartitionAndFailsAlone() {
+  void anExecFollowsAnotherPartitionAndFailsAlone() {
     client.receive(exec("a") + exec("b"));
-    assertEquals(List.of(ClientCommand.PUT), pending());
-    client.receipt(0);
+    assertEquals(List.of(IN_ORDER, IN_ORDER), flags());
     client.error("NO_LEADER: none");
     client.answer(ClientAnswer.OK);
     assertEquals(
@@ -118,9 +115,11 @@ class PipelineCodecTest {
   }
 
   @Test
-  void aCacheWaitsForNoReceipt() {
+  void aCacheAsksForNoOrderAndIgnoresReceipts() {
     client = connect(RedisAtomicity.PARTITION);
-    client.receive("SET a 1\r\nSET b 1\r\n");
-    assertEquals(List.of(ClientCommand.PUT, ClientCommand.PUT), pending());
+    client.receive("SET a 1\r\nPERSIST b\r\n");
+    assertEquals(List.of(0, ClientFrame.FLAG_PIPELINED), flags());
+    client.receipt(1);
+    assertEquals("", client.replies());
   }
 }
