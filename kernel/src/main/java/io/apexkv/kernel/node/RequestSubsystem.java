@@ -355,6 +355,7 @@ final class RequestSubsystem {
     entitlements.audit();
     watches.audit();
     coordinator.audit();
+    proxies.audit();
     readCoordinator.audit();
     cuts.audit();
     replicaReads.audit();

@@ -2,6 +2,7 @@ package io.apexkv.kernel.txn;
 
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.store.KeySpan;
@@ -118,5 +119,18 @@ public final class ProxyPoller {
     return (group > 0 || groups.workspace().mayHaveProxies) && life.isServing()
         ? Math.max(nextPageNanos, clock.nowNanos())
         : Long.MAX_VALUE;
+  }
+
+  /** Checks that a proxy which this round will not meet has caused another round. */
+  public void audit() {
+    long end = group == 0 ? placement.partitions() + 1 : group;
+    for (long passed = 1; passed < end && !groups.workspace().mayHaveProxies; passed++) {
+      GroupService service = groups.get(passed);
+      Check.that(
+          service.raft().view().isLoading()
+              || !LeaseLink.seekProxy(service.state().engine(), Long.MIN_VALUE, new ValueRef()),
+          "a node with a proxy polls",
+          passed);
+    }
   }
 }

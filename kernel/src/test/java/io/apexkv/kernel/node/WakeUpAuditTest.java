@@ -30,6 +30,16 @@ final class WakeUpAuditTest {
   }
 
   @Test
+  void findsAProxyThatNobodyPolls() {
+    Kernel kernel = cluster.elect(2).kernel;
+    MiniTransaction.run(operator.client(1), "GRANT " + first + " x #9000");
+    MiniTransaction.run(operator.client(1), "LEASE " + first + "; PUT_LEASED " + second + " 1");
+    kernel.audit();
+    kernel.services().workspace().mayHaveProxies = false;
+    assertViolates("a node with a proxy polls", kernel);
+  }
+
+  @Test
   void findsAnIntentThatNobodyScans() {
     Kernel kernel = cluster.elect(2).kernel;
     MiniClient client = operator.client(cluster.elect(1).node);
