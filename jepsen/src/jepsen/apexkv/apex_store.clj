@@ -4,7 +4,7 @@
                            [txn :as txn]])
   (:import (io.apexkv.client ApexClient FailedException Lock UnknownOutcomeException)
            (io.apexkv.client.core ClusterDescription ClusterDescription$GroupStatus ClusterDescription$Member ClusterDescription$Role
-                                  OperationResult Transaction)
+                                  OperationResult Transaction TransactionResult)
            (java.time Duration)))
 
 (defn open
@@ -33,6 +33,32 @@
   [^ApexClient client ^Lock lock]
   (outcome (.transact client (.dropTicket (Transaction.) (.name lock) (.token lock)))))
 
+(defn- with-steps ^Transaction [^Transaction transaction steps]
+  (doseq [[f ^String k ^String text] steps]
+    (if (= :get f) (.get transaction k) (.append transaction k text)))
+  transaction)
+
+(defn- texts [^TransactionResult result]
+  (mapv #(.orElse (.text ^OperationResult %) nil) (.results result)))
+
+(defn- run-plain [^ApexClient client steps]
+  (texts (.transact client (with-steps (Transaction.) steps))))
+
+(defn- run-guarded
+  "Reads the keys, and overwrites the lists if no key has changed. Otherwise the same transaction runs the steps, so it never aborts.
+  A partition compares when it prepares, and writes when it commits. So a write that passes its lock is lost, which Elle sees."
+  [^ApexClient client steps]
+  (let [ks              (distinct (map second steps))
+        seen            (zipmap ks (run-plain client (for [k ks] [:get k])))
+        [answer writes] (txn/applied seen steps)
+        transaction     (Transaction.)]
+    (doseq [^String k ks :let [^String text (seen k)]]
+      (if text (.ifValue transaction k text) (.ifAbsent transaction k)))
+    (doseq [[^String k ^String text] writes]
+      (.put transaction k text))
+    (let [result (.transact client (with-steps (.otherwise transaction) steps))]
+      (if (.succeeded result) answer (texts result)))))
+
 (defrecord ApexStore [^ApexClient client]
   store/Store
   (get-value [_ k]
@@ -45,10 +71,8 @@
 
   txn/Transactor
   (transact [_ steps]
-    (let [transaction (Transaction.)]
-      (doseq [[f ^String k ^String text] steps]
-        (if (= :get f) (.get transaction k) (.append transaction k text)))
-      (outcome (mapv #(.orElse (.text ^OperationResult %) nil) (.results (.transact client transaction))))))
+    (let [guarded? (and (some #(= :append (first %)) steps) (zero? (rand-int 2)))]
+      (outcome (if guarded? (run-guarded client steps) (run-plain client steps)))))
 
   java.lang.AutoCloseable
   (close [_] (.close client)))
