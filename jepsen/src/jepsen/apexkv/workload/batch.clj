@@ -19,13 +19,17 @@
            (redis.clients.jedis.exceptions JedisConnectionException JedisDataException)))
 
 (defn- redis
-  "The outcome of (call connection words) at any node. Only an error that begins with UNKNOWN leaves it open."
+  "The outcome of (call connection words) at any node. It is unknown after an error that begins with UNKNOWN, or if the connection breaks.
+  A node that does not answer a PING gets no call, because each unknown write doubles the work of Knossos."
   [test call words]
-  (try
-    (with-open [connection (Jedis. ^String (client/address test (rand-nth (:nodes test))) (int hosts/port) (int (:client-timeout test)))]
-      [:ok (call connection (into-array String words))])
-    (catch JedisDataException e [(if (str/starts-with? (ex-message e) "UNKNOWN") :unknown :failed) (ex-message e)])
-    (catch JedisConnectionException e [:unknown (ex-message e)])))
+  (let [sent? (volatile! false)]
+    (try
+      (with-open [connection (Jedis. ^String (client/address test (rand-nth (:nodes test))) (int hosts/port) (int (:client-timeout test)))]
+        (.ping connection)
+        (vreset! sent? true)
+        [:ok (call connection (into-array String words))])
+      (catch JedisDataException e [(if (str/starts-with? (ex-message e) "UNKNOWN") :unknown :failed) (ex-message e)])
+      (catch JedisConnectionException e [(if @sent? :unknown :failed) (ex-message e)]))))
 
 (defn- mset [^Jedis connection ^String/1 words] (.mset connection words))
 
