@@ -132,8 +132,16 @@ public final class Admission {
 
   /** Whether the node's own clients have used half of their capacity. */
   public boolean isHalfFull() {
-    return pendingBytes - forwardedBytes >= limits.pendingBytes() / 2
-        || pendingRequests >= knobs.get(Knob.PENDING_REQUESTS) / 2;
+    return hasUsed(2);
+  }
+
+  public boolean isQuarterFull() {
+    return hasUsed(4);
+  }
+
+  private boolean hasUsed(int divisor) {
+    return pendingBytes - forwardedBytes >= limits.pendingBytes() / divisor
+        || pendingRequests >= knobs.get(Knob.PENDING_REQUESTS) / divisor;
   }
 
   /** Whether the backlog is large enough to stop reading from a client. */

@@ -57,10 +57,12 @@ public final class Backpressure {
         && hasBufferSpace(connection);
   }
 
-  private static boolean hasShortQueue(Connection connection) {
+  /** Pipelines that are queued behind a missing leader must leave capacity for other clients. */
+  private boolean hasShortQueue(Connection connection) {
     return connection.heldRequests == 0
         && connection.pendingRequests < connection.window
-        && connection.queuedRequests < 2 * WindowStep.MAX_REQUESTS;
+        && connection.queuedRequests < 2 * WindowStep.MAX_REQUESTS
+        && (connection.queuedRequests == 0 || !admission.isQuarterFull());
   }
 
   /**

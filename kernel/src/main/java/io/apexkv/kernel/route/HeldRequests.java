@@ -293,9 +293,18 @@ public final class HeldRequests {
     Request request = held.request;
     LockWaits lockWaits = line.lockWaits;
     if (((!isStep(request) || held.isLaterSlice) && lockWaits.hasLane(held.keyLane))
-        || (!isStep(request) && !request.isReserved() && isPaused(group, held))
-        || (group.raft().isLeader() && reservations.blocks(request, group.number(), false))) {
+        || (!isStep(request) && !request.isReserved() && isPaused(group, held))) {
       lockWaits.skip(held, held.keyLane);
+    } else if (group.raft().isLeader() && reservations.blocks(request, group.number(), false)) {
+      if (clock.nowNanos() - request.startedNanos < timeoutNanos(group, request)) {
+        lockWaits.skip(held, held.keyLane);
+      } else {
+        release(
+            line,
+            held,
+            (waited, _, _) ->
+                answers.error(waited, "BUSY: a pipeline's request for the key waits; try again"));
+      }
     } else if (!hasConflict(group, lockWaits, held)) {
       takeUnlocked(group, line, held, here);
     } else {

@@ -167,9 +167,12 @@ public final class Reservations {
       return false;
     }
     Lock lock = locks.get(request.onlyKeyHash);
-    return (request.onlyKeyHash == Request.ALL_KEYS
-            || (lock != null && !(isInOrder && lock.origin == request.origin)))
-        && delays(group);
+    if (lock == null) {
+      return request.onlyKeyHash == Request.ALL_KEYS && delays(group);
+    }
+    // A longer value could outgrow the space that a reserved GET has for its answer.
+    boolean fits = request.isGet() || request.bytes <= lock.writtenBytes;
+    return !(isInOrder && lock.origin == request.origin && fits) && delays(group);
   }
 
   /** Whether a group has reservations. If so, the caller waits for them, and old ones lapse. */

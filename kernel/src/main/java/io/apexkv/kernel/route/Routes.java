@@ -100,10 +100,11 @@ public final class Routes {
    */
   public Route dispatch(
       Request request, GroupService group, boolean read, ByteBuffer frame, int offset, int length) {
-    if (!request.forwarded() || !request.isReserved()) {
+    if (!request.isReserved() || (!request.forwarded() && !group.raft().isLeader())) {
       return route(request, group, read, frame, offset, length);
     }
-    if (!reservations.covers(request)) {
+    // A request that has waited at its own node has no reservation if that node leads by now.
+    if (!request.forwarded() || !reservations.covers(request)) {
       answers.error(request, "BUSY: the request came too late for its place in the pipeline");
       return Route.ANSWERED;
     }

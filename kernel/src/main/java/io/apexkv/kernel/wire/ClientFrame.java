@@ -158,7 +158,7 @@ public final class ClientFrame {
         ClientCommand.mayBeDirected(command) && sender(buffer, offset) != 0 ? FLAG_DIRECTED : 0;
     ownFlags |= mayBePipelined && (flags & FLAG_PIPELINED) != 0 ? FLAG_IN_ORDER : 0;
     if ((flags & ~KNOWN_FLAGS & ~ownFlags) != 0) {
-      return "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist";
+      return "UNSUPPORTED: a flag is unknown, or not for this command";
     }
     boolean isRead = command == ClientCommand.GET || command == ClientCommand.GET_ITEM;
     int readFlags = flags & READ_FLAGS;

@@ -59,7 +59,7 @@ final class OrderedAnswersTest {
     assertEquals("OK", client.text());
     assertEquals("PONG", client.text());
     assertTrue(client.text().startsWith("UNSUPPORTED: no command"));
-    assertTrue(client.text().startsWith("UNSUPPORTED: of the flags"));
+    assertTrue(client.text().startsWith("UNSUPPORTED: a flag is unknown"));
     assertTrue(client.text().startsWith("MALFORMED: "));
     assertEquals("0x16", client.text());
     assertTrue(client.text().startsWith("WRONG_GROUP: "));

@@ -220,6 +220,43 @@ final class PipelinesTest {
   }
 
   @Test
+  void aReservedRequestFailsIfItsOwnNodeWinsTheGroup() {
+    MiniClient writer = connect(1);
+    put(writer, data, "new");
+    put(writer, flag, "set");
+    get(writer, data);
+    cluster.step();
+    cluster.server(1).kernel.sendSpace(cluster.now, 2, -MiniCluster.CREDIT); // the link is full
+    cluster.run(20);
+    assertEquals("set", read(flag));
+
+    cluster.fate =
+        (sender, _, frame) -> sender == 3 && PeerFrame.kind(frame, 0) == PeerFrame.PRE_VOTE ? 0 : 1;
+    cluster.kill(cluster.server(2));
+    assertEquals(1, cluster.electAnother(1, cluster.server(2)).node);
+    assertBegins("BUSY: ", writer.text());
+    assertEquals("old", read(data));
+    cluster.restart(cluster.server(2));
+  }
+
+  @Test
+  void pipelinesBehindAMissingLeaderLeaveCapacityForOthers() {
+    MiniServer origin = cluster.server(1);
+    cluster.isolate(origin);
+    cluster.run(500);
+    for (int i = 0;
+        i <= origin.config.limits().pendingBytes() / origin.config.limits().connectionBytes();
+        i++) {
+      MiniClient client = connect(1);
+      while (origin.kernel.takesRequest(1_000 + connections, Integer.MAX_VALUE)) {
+        put(client, data, "v".repeat(1_000));
+      }
+    }
+    connect(1);
+    assertTrue(origin.kernel.takesRequest(1_000 + connections, Integer.MAX_VALUE));
+  }
+
+  @Test
   void aSilentLeaderCancelsAWindow() {
     cluster.fate =
         (sender, _, frame) ->

@@ -34,9 +34,7 @@ final class WrongRequestsTest {
     assertRefused("UNSUPPORTED: no command has code 0x0", 0, new Payload());
     for (int flag = 16; flag < 256; flag *= 2) {
       client.send(ClientCommand.PUT, flag | 3, new Payload().string("k").string("v"));
-      assertEquals(
-          "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist",
-          client.text());
+      assertEquals("UNSUPPORTED: a flag is unknown, or not for this command", client.text());
     }
   }
 
