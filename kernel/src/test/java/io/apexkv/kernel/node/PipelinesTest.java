@@ -248,6 +248,7 @@ final class PipelinesTest {
         i <= origin.config.limits().pendingBytes() / origin.config.limits().connectionBytes();
         i++) {
       MiniClient client = connect(1);
+      put(client, flag, "waits for a leader");
       while (origin.kernel.takesRequest(1_000 + connections, Integer.MAX_VALUE)) {
         put(client, data, "v".repeat(1_000));
       }
