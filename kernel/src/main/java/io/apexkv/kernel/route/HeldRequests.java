@@ -16,6 +16,7 @@ import io.apexkv.kernel.replica.LogThrottle;
 import io.apexkv.kernel.replica.ProposalGate;
 import io.apexkv.kernel.state.KeySet;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
@@ -165,9 +166,10 @@ public final class HeldRequests {
       return false;
     }
     KeySet written = KeySet.ofFrame(frame, offset, length);
+    boolean isStep = ClientFrame.command(frame, offset) == ClientCommand.TXN_STEP;
     boolean hasLocks = TxnStep.hasLocks(frame, offset);
     boolean isLaterSlice = TxnStep.sliceOf(frame, offset) > 0;
-    return group.locks().isHeld(written, clock.nowNanos(), hasLocks, isLaterSlice);
+    return group.locks().isHeld(written, clock.nowNanos(), isStep, hasLocks, isLaterSlice);
   }
 
   /**
@@ -331,7 +333,10 @@ public final class HeldRequests {
     if (held.read
         || !group.locks().hasHolds()
         || !group.raft().isLeader()
-        || !group.locks().isHeld(keysOf(held), sinceNanos, held.hasLocks, held.isLaterSlice)) {
+        || !group
+            .locks()
+            .isHeld(
+                keysOf(held), sinceNanos, isStep(held.request), held.hasLocks, held.isLaterSlice)) {
       release(line, held, here);
     } else if (held.waitsForKeys && !group.gate().isPaused()) {
       held.delayedSinceNanos = sinceNanos;

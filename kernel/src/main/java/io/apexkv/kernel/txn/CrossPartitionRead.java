@@ -59,6 +59,7 @@ final class CrossPartitionRead {
   private int expiredRounds;
   private boolean ignoresExpiry;
   private boolean holdsKeys;
+  private boolean hasUsedUpTurn;
   private boolean hasWaitedForMemory;
   private boolean hasEnded;
 
@@ -104,13 +105,22 @@ final class CrossPartitionRead {
     if (waitsForMemory) {
       awaitMemory();
     }
-    if (waitsForMemory || !reachesAll() || (hasTurn && coordinator.turns.isOver())) {
+    hasUsedUpTurn |= hasTurn && coordinator.turns.isOver();
+    if (waitsForMemory || !reachesAll() || (hasTurn && hasUsedUpTurn)) {
       startOver();
+      return;
+    }
+    if (needsTurn() && clock.nowNanos() - request.startedNanos > timeoutNanos / 3) {
+      // It would time out in the middle of a turn, and waste it.
+      fail(hasUsedUpTurn ? timeoutError : ErrorCause.AWAITS_TURN.message());
       return;
     }
     if (needsTurn() && coordinator.turns.admits(request.startedNanos)) {
       coordinator.turns.join();
       hasTurn = true;
+    }
+    if (hasTurn) {
+      coordinator.turns.refresh();
     }
     retryNanos = Long.MAX_VALUE;
     round++;

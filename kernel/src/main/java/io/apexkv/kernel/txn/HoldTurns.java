@@ -17,12 +17,18 @@ final class HoldTurns {
 
   private final KernelClock clock;
   private final long maxTurnNanos;
+  private final long holdNanos;
   private int holders;
+  private long lastRoundNanos;
   private long beganNanos = Long.MIN_VALUE;
   private long nextNanos = Long.MIN_VALUE;
   private long heldNanos;
 
-  HoldTurns(KernelClock clock, long maxTurnNanos) {
+  /**
+   * @param holdNanos the time after which a leader ends a hold that no step has refreshed
+   */
+  HoldTurns(KernelClock clock, long maxTurnNanos, long holdNanos) {
+    this.holdNanos = holdNanos;
     this.clock = clock;
     this.maxTurnNanos = maxTurnNanos;
   }
@@ -39,6 +45,11 @@ final class HoldTurns {
     }
   }
 
+  /** A holder begins a round. */
+  void refresh() {
+    lastRoundNanos = clock.nowNanos();
+  }
+
   /** Whether the holders must give up the current turn. */
   boolean isOver() {
     return clock.nowNanos() - beganNanos >= maxTurnNanos;
@@ -47,7 +58,7 @@ final class HoldTurns {
   void leave() {
     if (--holders == 0) {
       // A cut may wait longer for a silent leader, but the other leaders then end its holds.
-      heldNanos = Math.min(clock.nowNanos() - beganNanos, 2 * maxTurnNanos);
+      heldNanos = Math.min(clock.nowNanos(), lastRoundNanos + 2 * holdNanos) - beganNanos;
       nextNanos = clock.nowNanos() + REST_FACTOR * heldNanos + EXTRA_REST_NANOS;
     }
   }

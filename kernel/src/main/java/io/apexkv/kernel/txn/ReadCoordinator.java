@@ -89,7 +89,7 @@ public final class ReadCoordinator {
     this.answers = answers;
     placement = config.placement();
     refreshNanos = sets.holdNanos() / 4;
-    turns = new HoldTurns(clock, sets.holdNanos());
+    turns = new HoldTurns(clock, sets.drainNanos(), sets.holdNanos());
     longResults = new LongResults(config, clock, admission, answers);
     maxResultBytes = TransactionEntry.maxResultBytes(config.limits().maxValueBytes());
   }

@@ -32,10 +32,12 @@ public final class ReadSets {
   /**
    * A write that holds may delay.
    *
+   * @param isPrepare whether it leaves an intent
    * @param hasLocks whether it is a PREPARE whose attempt has other intents
    * @param sliceStart its lowest key, if some of these are in the same partition
    */
-  public record Writer(long sinceNanos, boolean hasLocks, @Nullable ByteBuffer sliceStart) {}
+  public record Writer(
+      long sinceNanos, boolean isPrepare, boolean hasLocks, @Nullable ByteBuffer sliceStart) {}
 
   /** A set with a key, and the last clause that names it. */
   private record Reader(ReadSet set, int clause) {}
@@ -56,7 +58,14 @@ public final class ReadSets {
     timeoutNanos = timing.leaderWaitNanos();
   }
 
-  /** The longest delay of a writer. A hold also ends about this long after its last step. */
+  /** The longest delay of a PREPARE by a cut, which waits for the running transactions to end. */
+  public long drainNanos() {
+    return timeoutNanos / 3 * 2;
+  }
+
+  /**
+   * The longest delay of any other writer. A hold also ends about this long after its last step.
+   */
   public long holdNanos() {
     return holdNanos;
   }
@@ -219,7 +228,15 @@ public final class ReadSets {
         && (writer.hasLocks ? set.hold == ReadStep.Hold.FIRM : set.hold != ReadStep.Hold.NONE)
         && !mayWaitFor(set, writer)
         && set.heldSinceNanos <= writer.sinceNanos
-        && clock.nowNanos() - writer.sinceNanos < holdNanos;
+        && clock.nowNanos() - writer.sinceNanos < maxDelayNanos(set, writer);
+  }
+
+  /** A cut cannot succeed while it meets an intent, so other writers need not wait then. */
+  private long maxDelayNanos(ReadSet set, Writer writer) {
+    if (set.span == null) {
+      return holdNanos;
+    }
+    return writer.isPrepare ? drainNanos() : set.lockedKey == null ? holdNanos : 0;
   }
 
   /** Slices lock in ascending order, so the owner of a key can wait only for slices above it. */

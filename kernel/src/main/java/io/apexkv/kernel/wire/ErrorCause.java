@@ -23,6 +23,7 @@ public enum ErrorCause {
       "REFUSED: the cluster's level is too low: ",
       "; upgrade all servers, and remove --hold-level"),
   MAP_LOADING("BUSY: this node still reads the cluster's settings", "; try again"),
+  AWAITS_TURN("BUSY: reads of one moment take turns, so that writers continue", "; try again"),
   USERS_LOADING("RECOVERING: this node still reads the cluster's users"),
   LEADERSHIP_LOST("NO_LEADER: leadership was lost", "; read again"),
   TOO_MANY_STEPS(

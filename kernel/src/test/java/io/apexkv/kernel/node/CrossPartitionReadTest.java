@@ -21,6 +21,7 @@ import io.apexkv.kernel.wire.ReadStep;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -521,6 +522,38 @@ final class CrossPartitionReadTest {
     counters.forEach(CrossPartitionReadTest::count);
     run("PUT $1a 1; DEL $3a; PUT $2b 1; DEL $1b");
     return writes;
+  }
+
+  /** The transactions overlap, and each outlasts the longest delay of a plain write. */
+  @Test
+  void aCutOutwaitsSlowTransactionsWhilePlainWritesContinue() {
+    ArrayDeque<ByteBuffer> commits = new ArrayDeque<>();
+    MiniCluster.Fate delaying =
+        (_, to, frame) -> to == 2 && stepOf(frame) == TxnStep.COMMIT && commits.add(frame) ? 0 : 1;
+    cluster.fate = delaying;
+    MiniClient first = send(1, "PUT $1a 1; PUT $2a 1");
+    cluster.await(() -> !commits.isEmpty(), "the first transaction is decided");
+    MiniClient counter = countAll(1);
+    cluster.run(50);
+    MiniClient second = MiniClient.ordered(cluster, cluster.server(1), ++lastConnection);
+    MiniTransaction.send(second, keys("PUT $1b 1; PUT $2b 1"));
+    MiniClient plain = send(2, "PUT $2c 1");
+    cluster.run(50);
+    assertTrue(plain.hasAnswer());
+
+    cluster.run(750);
+    cluster.fate = (_, _, _) -> 1;
+    cluster.carry(1, 2, commits.removeFirst());
+    cluster.fate = delaying;
+    assertEquals(3, count(counter));
+
+    cluster.run(50);
+    MiniClient resting = countAll(1);
+    assertTrue(ErrorCause.AWAITS_TURN.matches(MiniClient.text(resting.frame())));
+    cluster.healAll();
+    commits.forEach(frame -> cluster.carry(1, 2, frame));
+    assertBegins("THEN", MiniTransaction.answer(second));
+    assertBegins("THEN", MiniTransaction.answer(first));
   }
 
   @Test

@@ -124,6 +124,6 @@ final class ReadSetsTest implements GroupHistory.Clock {
   }
 
   static ReadSets.Writer plainWriter(long sinceNanos) {
-    return new ReadSets.Writer(sinceNanos, /* hasLocks= */ false, null);
+    return new ReadSets.Writer(sinceNanos, /* isPrepare= */ false, /* hasLocks= */ false, null);
   }
 }

@@ -46,6 +46,8 @@ class ErrorCauseTest {
               "REFUSED: the cluster's level is too low: *; upgrade all servers, and remove"
                   + " --hold-level";
           case MAP_LOADING -> "BUSY: this node still reads the cluster's settings; try again";
+          case AWAITS_TURN -> // since version 0.4.0
+              "BUSY: reads of one moment take turns, so that writers continue; try again";
           case USERS_LOADING -> "RECOVERING: this node still reads the cluster's users";
           case LEADERSHIP_LOST -> "NO_LEADER: leadership was lost; read again";
           case TOO_MANY_STEPS ->

@@ -40,7 +40,8 @@ final class PolicyWait {
 
   /**
    * Whether a read of one moment was refused because the cluster is held at level 4. If the node
-   * does not know the level yet, the connection naps, and the command must ask again.
+   * does not know the level yet, or the read awaits its turn, the connection naps, and the command
+   * must ask again.
    *
    * @throws RedisError any other failure, and that one after a timeout
    */
@@ -48,7 +49,8 @@ final class PolicyWait {
     if (failure.is(ErrorCause.LEVEL_TOO_LOW)) {
       return true;
     }
-    if (!failure.is(ErrorCause.MAP_LOADING) || ++polls > MAX_POLLS) {
+    boolean passes = failure.is(ErrorCause.MAP_LOADING) || failure.is(ErrorCause.AWAITS_TURN);
+    if (!passes || ++polls > MAX_POLLS) {
       throw failure;
     }
     conversation.sink().nap();
