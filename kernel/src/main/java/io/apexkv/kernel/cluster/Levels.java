@@ -159,7 +159,6 @@ public final class Levels implements PeerReceiver {
         lowest = Math.min(lowest, allowedBy(server.id(), map));
       }
     }
-    Check.that(lowest <= offered, "the level rises no higher than this node offers", lowest);
     return (int) Math.max(reached, lowest);
   }
 

@@ -116,7 +116,7 @@ public final class KeyRequests implements CommandHandler {
   public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
     request.getsReceipt =
         request.isPipelined
-            && placement.partitions() > 1
+            && (placement.partitions() > 1 || mayBeReordered(request))
             && (!request.forwarded() || request.isReserved() || maps.allows(FeatureGate.PIPELINES));
     switch (request.command) {
       case ClientCommand.GET, ClientCommand.GET_ITEM -> read(request, frame, offset, length);
@@ -141,6 +141,14 @@ public final class KeyRequests implements CommandHandler {
       }
     }
     return true;
+  }
+
+  /** A sole partition's leader keeps the order, but another node may have to send a read again. */
+  private boolean mayBeReordered(Request request) {
+    return request.isInOrder
+        && (request.forwarded()
+            || !routes.get(placement.groupAt(0)).raft().isLeader()
+            || pipelines.hasQueue(request.origin));
   }
 
   private void read(Request request, ByteBuffer frame, int offset, int length) {
@@ -596,8 +604,8 @@ public final class KeyRequests implements CommandHandler {
     boolean isTransaction = code == ClientCommand.TXN;
     int key = isTransaction ? transaction.clauses().keyOffset(0) : operation.keyOffset();
     int keyLength = isTransaction ? transaction.clauses().keyLength(0) : operation.keyLength();
-    // With one partition, the hash only identifies related forwarded requests.
-    boolean matters = placement.partitions() > 1 || request.ordered();
+    // With one partition, the hash only identifies related forwarded requests, and reserved keys.
+    boolean matters = placement.partitions() > 1 || request.ordered() || routes.hasReservations();
     long hash = matters ? Placement.hash(frame, key, keyLength) : 0;
     boolean hasOtherKeys =
         request.command == ClientCommand.LONG_TXN

@@ -159,6 +159,10 @@ public final class Pipelines {
     return true;
   }
 
+  boolean hasQueue(long connection) {
+    return pipelines.containsKey(connection);
+  }
+
   private int remoteLeader(long group) {
     return group == NO_GROUP ? 0 : forwards.reachableLeader(group);
   }

@@ -119,9 +119,6 @@ final class CrossPartitionRead {
       coordinator.turns.join();
       hasTurn = true;
     }
-    if (hasTurn) {
-      coordinator.turns.refresh();
-    }
     retryNanos = Long.MAX_VALUE;
     round++;
     validParts = 0;
@@ -131,16 +128,27 @@ final class CrossPartitionRead {
     boolean isValidating = plan.isComplete();
     int validation = ignoresExpiry ? ReadStep.VALIDATE_WRITES : ReadStep.VALIDATE;
     code = isValidating ? validation : ReadStep.COLLECT;
-    Hold hold = holdsKeys && !needsTurn() ? Hold.FIRM : Hold.NONE;
+    Hold hold = holdsKeys && !needsTurn() ? firmHold() : Hold.NONE;
     for (ReadPart part : plan.parts) {
       boolean needsRefresh = clock.nowNanos() - part.sentNanos >= coordinator.refreshNanos;
       if (isValidating || !part.isComplete() || part.hold != hold || needsRefresh) {
         send(part, hold);
       }
-      if (part.isLocked && hold == Hold.FIRM) {
-        hold = Hold.YIELDING; // the intent's owner locks its partitions in ascending order
+      if (part.isLocked && hold.isFirm()) {
+        // The intent's owner locks its partitions in ascending order.
+        hold = hold.drains() ? Hold.DRAINING_YIELDING : Hold.YIELDING;
       }
     }
+  }
+
+  /** A cut cannot succeed while it meets an intent, so only PREPAREs need to wait then. */
+  private Hold firmHold() {
+    for (ReadPart part : plan.parts) {
+      if (plan.span != null && part.isLocked) {
+        return Hold.DRAINING;
+      }
+    }
+    return Hold.FIRM;
   }
 
   private boolean needsTurn() {

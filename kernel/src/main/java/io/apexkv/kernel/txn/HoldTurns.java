@@ -19,13 +19,12 @@ final class HoldTurns {
   private final long maxTurnNanos;
   private final long holdNanos;
   private int holders;
-  private long lastRoundNanos;
   private long beganNanos = Long.MIN_VALUE;
   private long nextNanos = Long.MIN_VALUE;
   private long heldNanos;
 
   /**
-   * @param holdNanos the time after which a leader ends a hold that no step has refreshed
+   * @param holdNanos the longest delay of a write that leaves no intent
    */
   HoldTurns(KernelClock clock, long maxTurnNanos, long holdNanos) {
     this.holdNanos = holdNanos;
@@ -45,11 +44,6 @@ final class HoldTurns {
     }
   }
 
-  /** A holder begins a round. */
-  void refresh() {
-    lastRoundNanos = clock.nowNanos();
-  }
-
   /** Whether the holders must give up the current turn. */
   boolean isOver() {
     return clock.nowNanos() - beganNanos >= maxTurnNanos;
@@ -57,8 +51,8 @@ final class HoldTurns {
 
   void leave() {
     if (--holders == 0) {
-      // A cut may wait longer for a silent leader, but the other leaders then end its holds.
-      heldNanos = Math.min(clock.nowNanos(), lastRoundNanos + 2 * holdNanos) - beganNanos;
+      // A longer turn has waited for intents or a silent leader, and let most writers pass.
+      heldNanos = Math.min(clock.nowNanos() - beganNanos, holdNanos);
       nextNanos = clock.nowNanos() + REST_FACTOR * heldNanos + EXTRA_REST_NANOS;
     }
   }

@@ -225,18 +225,17 @@ public final class ReadSets {
   /** A writer passes the holds that began after it, so a stream of readers cannot starve it. */
   private boolean delays(ReadSet set, long group, Writer writer) {
     return set.group == group
-        && (writer.hasLocks ? set.hold == ReadStep.Hold.FIRM : set.hold != ReadStep.Hold.NONE)
+        && (writer.hasLocks ? set.hold.isFirm() : set.hold != ReadStep.Hold.NONE)
         && !mayWaitFor(set, writer)
         && set.heldSinceNanos <= writer.sinceNanos
         && clock.nowNanos() - writer.sinceNanos < maxDelayNanos(set, writer);
   }
 
-  /** A cut cannot succeed while it meets an intent, so other writers need not wait then. */
   private long maxDelayNanos(ReadSet set, Writer writer) {
     if (set.span == null) {
       return holdNanos;
     }
-    return writer.isPrepare ? drainNanos() : set.lockedKey == null ? holdNanos : 0;
+    return writer.isPrepare ? drainNanos() : set.hold.drains() ? 0 : holdNanos;
   }
 
   /** Slices lock in ascending order, so the owner of a key can wait only for slices above it. */

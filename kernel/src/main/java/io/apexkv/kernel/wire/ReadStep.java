@@ -74,7 +74,18 @@ public record ReadStep(int code, long id, int round, int since, Hold hold) {
     NONE,
     /** All but transactions with locks in other partitions, because the read may wait for those. */
     YIELDING,
-    FIRM
+    FIRM,
+    /** Only PREPAREs, while a cut waits for intents in some partition. It needs level 5. */
+    DRAINING,
+    DRAINING_YIELDING;
+
+    public boolean isFirm() {
+      return this == FIRM || this == DRAINING;
+    }
+
+    public boolean drains() {
+      return this == DRAINING || this == DRAINING_YIELDING;
+    }
   }
 
   /** Whether the payload of a TXN_STEP is a step of a read, with a valid head. */

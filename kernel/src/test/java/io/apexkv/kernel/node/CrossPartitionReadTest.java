@@ -21,7 +21,6 @@ import io.apexkv.kernel.wire.ReadStep;
 import io.apexkv.kernel.wire.ResultCodes;
 import io.apexkv.kernel.wire.TxnStep;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -524,36 +523,38 @@ final class CrossPartitionReadTest {
     return writes;
   }
 
-  /** The transactions overlap, and each outlasts the longest delay of a plain write. */
+  /** The first transaction outlasts the longest delay of a plain write. */
   @Test
-  void aCutOutwaitsSlowTransactionsWhilePlainWritesContinue() {
-    ArrayDeque<ByteBuffer> commits = new ArrayDeque<>();
-    MiniCluster.Fate delaying =
-        (_, to, frame) -> to == 2 && stepOf(frame) == TxnStep.COMMIT && commits.add(frame) ? 0 : 1;
-    cluster.fate = delaying;
-    MiniClient first = send(1, "PUT $1a 1; PUT $2a 1");
-    cluster.await(() -> !commits.isEmpty(), "the first transaction is decided");
+  void aCutOutwaitsASlowTransactionWhilePlainWritesContinue() {
+    cluster.fate =
+        (from, _, frame) -> from == 3 && PeerFrame.kind(frame, 0) == PeerFrame.APPEND ? 0 : 1;
+    MiniClient first = send(1, "PUT $1a 1; PUT $2a 1; PUT $3a 1");
+    cluster.run(20);
     MiniClient counter = countAll(1);
     cluster.run(50);
-    MiniClient second = MiniClient.ordered(cluster, cluster.server(1), ++lastConnection);
-    MiniTransaction.send(second, keys("PUT $1b 1; PUT $2b 1"));
-    MiniClient plain = send(2, "PUT $2c 1");
+    MiniClient second = send(1, "PUT $1b 1; PUT $2b 1");
+    MiniClient besideIntent = send(2, "PUT $2c 1");
+    MiniClient elsewhere = send(1, "PUT $1c 1");
     cluster.run(50);
-    assertTrue(plain.hasAnswer());
+    assertTrue(besideIntent.hasAnswer() && elsewhere.hasAnswer());
 
-    cluster.run(750);
-    cluster.fate = (_, _, _) -> 1;
-    cluster.carry(1, 2, commits.removeFirst());
-    cluster.fate = delaying;
-    assertEquals(3, count(counter));
-
-    cluster.run(50);
-    MiniClient resting = countAll(1);
-    assertTrue(ErrorCause.AWAITS_TURN.matches(MiniClient.text(resting.frame())));
+    cluster.run(700);
+    assertFalse(second.hasAnswer());
     cluster.healAll();
-    commits.forEach(frame -> cluster.carry(1, 2, frame));
-    assertBegins("THEN", MiniTransaction.answer(second));
+    assertEquals(2, count(counter), "the first transaction meets the hold, and starts again");
     assertBegins("THEN", MiniTransaction.answer(first));
+    assertBegins("THEN", MiniTransaction.answer(second));
+  }
+
+  @Test
+  void aCutThatMustWaitForALongRestIsToldToAskAgain() {
+    aCutOutwaitsASlowTransactionWhilePlainWritesContinue();
+    MiniClient counter = countAll(1);
+    while (!counter.hasAnswer()) {
+      send(2, "PUT $2c 1");
+      cluster.step();
+    }
+    assertTrue(ErrorCause.AWAITS_TURN.matches(MiniClient.text(counter.frame())));
   }
 
   @Test

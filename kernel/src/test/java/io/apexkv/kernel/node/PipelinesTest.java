@@ -272,21 +272,59 @@ final class PipelinesTest {
     assertEquals("new", client.text());
   }
 
-  @Test
-  void readsThatFillTheWayBackPrecedeALaterWriteOfTheirGroup() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void readsThatFillTheWayBackPrecedeALaterWriteOfTheirGroup(int groups) {
+    cluster = new MiniCluster(3, groups);
+    cluster.electAll();
+    cluster.run(4_000);
+    int leader = cluster.elect(1).node;
     String large = "v".repeat(8_000);
     String done = cluster.keyOf(1, "done");
-    connect(2).write(data, large);
-    MiniClient reader = connect(1);
+    connect(leader).write(data, large);
+    MiniClient reader = connect(cluster.follower(1).node);
     for (int i = 0; i < 60; i++) {
       get(reader, data);
     }
     put(reader, done, "yes");
     cluster.await(() -> read(done).equals("yes"), "the write");
-    connect(2).write(data, "later");
+    connect(leader).write(data, "later");
     for (int i = 0; i < 60; i++) {
-      assertEquals(large, reader.text(), "answer " + i);
+      assertEquals("", reader.text().replace(large, ""), "answer " + i);
     }
+  }
+
+  @Test
+  void aLibraryWaitsForAReservedKeyOfTheOnlyPartition() {
+    cluster = new MiniCluster(3, 1);
+    cluster.electAll();
+    cluster.run(4_000);
+    MiniServer leader = cluster.elect(1);
+    cluster.fate =
+        (_, _, frame) ->
+            PeerFrame.kind(frame, 0) == PeerFrame.FORWARD
+                    && Forward.stream(frame, PeerFrame.HEADER_BYTES) < 0
+                    && withheld.add(frame)
+                ? 0
+                : 1;
+    int origin = cluster.follower(1).node;
+    MiniClient writer = connect(origin);
+    get(writer, "a");
+    get(writer, "b");
+    put(writer, data, "new");
+    cluster.run(20);
+    assertEquals(3, leader.kernel.reservations());
+
+    MiniClient library = new MiniClient(cluster, leader, 1);
+    library.get(data);
+    cluster.run(20);
+    assertFalse(library.hasAnswer());
+    cluster.healAll();
+    withheld.forEach(frame -> cluster.carry(origin, leader.node, frame));
+    assertEquals("new", library.text());
+    assertEquals(
+        List.of("NOT_FOUND", "NOT_FOUND", "OK"),
+        List.of(writer.text(), writer.text(), writer.text()));
   }
 
   @Test

@@ -56,7 +56,7 @@ public enum ExtraWorkload {
    * cross-partition transactions. A separate {@link SwarmOption} enables this.
    */
   NEW_CLUSTER,
-  /** Clients send pipelines across partitions. Its feature adds this to some plans. */
+  /** Clients send pipelines. Its feature adds this to some plans. */
   PIPELINES;
 
   /** The default for a scenario that names no workloads. */

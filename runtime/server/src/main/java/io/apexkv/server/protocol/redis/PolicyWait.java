@@ -12,10 +12,14 @@ final class PolicyWait {
   /** About four seconds, as long as a request waits for a leader. */
   private static final int MAX_POLLS = 800;
 
+  /** Each waits for up to a second, and a turn and its rest take about four. */
+  private static final int MAX_TURN_REQUESTS = 16;
+
   private final Conversation conversation;
   private boolean isOver;
   private boolean isEnabled;
   private int polls;
+  private int turnRequests;
 
   PolicyWait(Conversation conversation) {
     this.conversation = conversation;
@@ -49,8 +53,11 @@ final class PolicyWait {
     if (failure.is(ErrorCause.LEVEL_TOO_LOW)) {
       return true;
     }
-    boolean passes = failure.is(ErrorCause.MAP_LOADING) || failure.is(ErrorCause.AWAITS_TURN);
-    if (!passes || ++polls > MAX_POLLS) {
+    boolean mayRetry =
+        failure.is(ErrorCause.AWAITS_TURN)
+            ? ++turnRequests <= MAX_TURN_REQUESTS
+            : failure.is(ErrorCause.MAP_LOADING) && ++polls <= MAX_POLLS;
+    if (!mayRetry) {
       throw failure;
     }
     conversation.sink().nap();

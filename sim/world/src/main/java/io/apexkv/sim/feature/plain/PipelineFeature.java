@@ -51,7 +51,6 @@ public final class PipelineFeature extends Oracle implements Feature {
     boolean fits =
         activities.contains(ExtraWorkload.RECEIPTS)
             && !activities.contains(ExtraWorkload.PIPELINES)
-            && plan.cluster().groups() > 1
             && !plan.cluster().hasFewChunks();
     activities.add(ExtraWorkload.PIPELINES);
     return fits && Planner.section(plan, SECTION).chance(1, 2)
