@@ -20,17 +20,26 @@ import io.apexkv.cli.server.KeyspaceCommand;
 import io.apexkv.cli.users.RoleCommand;
 import io.apexkv.cli.users.UserCommand;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,8 +48,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +76,8 @@ class ForwardedPortTest {
   private final StringWriter err = new StringWriter();
   private List<String> addresses = List.of();
   private String target = "";
+  private String given = FORWARDED;
+  private UnaryOperator<NodeSettings> settings = UnaryOperator.identity();
   @TempDir private Path directory;
 
   @BeforeEach
@@ -86,7 +99,8 @@ class ForwardedPortTest {
     for (int id = 1; id <= servers; id++) {
       nodes.add(
           RunningNode.start(
-              RunningNode.formatted(directory.resolve("n" + id), id, members, groups)));
+              settings.apply(
+                  RunningNode.formatted(directory.resolve("n" + id), id, members, groups))));
     }
     return new MapClient(addresses, LONG).await("get a map", map -> map.incarnation() != 0);
   }
@@ -120,7 +134,7 @@ class ForwardedPortTest {
     line.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
     var parsed =
         line.parseArgs(
-            Stream.of((words + " --servers " + FORWARDED).split(" ", -1))
+            Stream.of((words + " --servers " + given).split(" ", -1))
                 .map(word -> word.replace('~', ' '))
                 .toArray(String[]::new));
     return parsed.asCommandLineList().getLast().<Callable<?>>getCommand().call();
@@ -163,6 +177,79 @@ class ForwardedPortTest {
     UserMistake lags = assertThrows(UserMistake.class, () -> run(new UserCommand(), "remove anna"));
     String node = "node " + (nodes.indexOf(other) + 1) + " did not confirm";
     assertTrue(String.valueOf(lags.getMessage()).contains(node), lags::toString);
+  }
+
+  @Test
+  void theForwardedPortMayBeTheAddressOfAServerThatIsDown() throws Exception {
+    start(3, 1);
+    given = addresses.getFirst();
+    nodes.removeFirst().close();
+    NodeDialer dialer =
+        NodeDialer.PLAIN.through(to -> Optional.of(addresses.get(1)).filter(_ -> to.equals(given)));
+    NodeConnector.configure(_ -> dialer);
+    Gateways.use(List.of(given), LONG);
+    assertEquals(2, AdminClient.of(given, LONG).call(NodeConnection::describe).node());
+
+    NodeConnector.configure(_ -> dialer);
+    succeed(new UserCommand(), "list");
+    succeed(new BackupCommand(), file("backup"));
+    assertFalse(err.toString().contains("level 5"), err::toString);
+  }
+
+  @Test
+  void aHeldLevelIsNamedAsTheCause() throws Exception {
+    settings = node -> node.withCompatibility(new Compatibility(4));
+    start(3, 1);
+    forwardTo(ForwardedPortTest::follows);
+    succeed(new UserCommand(), "list");
+    assertTrue(err.toString().contains("needs level 5"), err::toString);
+
+    err.getBuffer().setLength(0);
+    succeed(new BackupCommand(), file("backup"));
+    assertTrue(err.toString().contains("needs level 5"), err::toString);
+  }
+
+  @Test
+  void anOpenClusterAtAnAdvertisedAddressGetsNoLogin() throws Exception {
+    start(3, 1);
+    forwardTo(_ -> true);
+    String token = succeed(new UserCommand(), "add boss --role admin").strip();
+    List<Member> alone = RunningNode.members(1);
+    String foreign = alone.getFirst().address();
+    nodes.add(RunningNode.start(RunningNode.formatted(directory.resolve("other"), 1, alone, 1)));
+    dialDirectly();
+    new MapClient(List.of(foreign), LONG).await("get a map", map -> map.incarnation() != 0);
+    ByteArrayOutputStream received = new ByteArrayOutputStream();
+    try (ServerSocket tap = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+      Thread.startVirtualThread(() -> relay(tap, Address.parse(foreign), received));
+      String tapped = "127.0.0.1:" + tap.getLocalPort();
+      NodeDialer dialer =
+          NodeDialer.PLAIN
+              .as("", token)
+              .through(to -> Optional.of(to.equals(FORWARDED) ? target : tapped));
+      NodeConnector.configure(_ -> dialer);
+      Gateways.use(List.of(FORWARDED), LONG);
+      succeed(new UserCommand(), "list");
+    }
+    assertTrue(received.size() > 0);
+    assertFalse(received.toString(StandardCharsets.ISO_8859_1).contains(token));
+  }
+
+  /** Relays one connection at a time to a node, and records what the client sends. */
+  private static void relay(ServerSocket tap, Address to, ByteArrayOutputStream received) {
+    while (!tap.isClosed()) {
+      try (Socket client = tap.accept();
+          Socket node = new Socket(to.host(), to.port())) {
+        Thread.startVirtualThread(
+            new FutureTask<>(() -> node.getInputStream().transferTo(client.getOutputStream())));
+        for (int next; (next = client.getInputStream().read()) >= 0; ) {
+          received.write(next);
+          node.getOutputStream().write(next);
+        }
+      } catch (IOException closed) {
+        // The client has left, or the test has ended.
+      }
+    }
   }
 
   @Test

@@ -113,7 +113,7 @@ public final class BackupCommand extends ClusterCommand {
         streams
             ? Path.of(System.getProperty("java.io.tmpdir"), "apex-" + UUID.randomUUID() + ".backup")
             : file;
-    Reachable nodes = servers.reach(dir).asGateways();
+    Reachable nodes = servers.reach(dir).asGateways(screen.err()::println);
     Saved saved = save(nodes, target, screen);
     KeyspaceBackup keyspaces = saved.keyspaces;
     long pauseMillis = saved.groups.pauseMillis();

@@ -31,6 +31,6 @@ final class ClusterOptions {
 
   ClusterConnection connect(DirOption dir) throws IOException {
     Duration timeout = timeout();
-    return new ClusterConnection(servers.reach(dir).asGateways(), timeout);
+    return new ClusterConnection(servers.reach(dir).asGateways(_ -> {}), timeout);
   }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Nodes that answered a moment ago, for a client to connect to. */
 public final class Reachable {
@@ -144,9 +145,10 @@ public final class Reachable {
   }
 
   /** From now on, asks the servers whose addresses are out of reach through these nodes. */
-  public Reachable asGateways() {
-    if (files == null) {
-      Gateways.use(answering, ClusterView.PATIENCE);
+  public Reachable asGateways(Consumer<String> warnings) {
+    if (files == null && Gateways.use(answering, ClusterView.PATIENCE)) {
+      warnings.accept("some servers are unreachable from here, and forwarding needs level 5");
+      warnings.accept("if the command fails, run it where the advertised addresses are reachable");
     }
     return this;
   }

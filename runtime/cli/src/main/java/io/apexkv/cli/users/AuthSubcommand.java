@@ -43,7 +43,7 @@ abstract class AuthSubcommand extends ClusterCommand {
   @Override
   public final Integer call() throws IOException {
     checkOptions();
-    answering = servers.reach(dir).asGateways().addresses();
+    answering = servers.reach(dir).asGateways(screen().err()::println).addresses();
     run(new UserClient(answering));
     return ExitCodes.OK;
   }
