@@ -166,9 +166,10 @@ final class RedisTransaction implements Errand {
 
   /** Whether the plan guesses nothing, and no stored value can make its request fail. */
   boolean isFinal() {
+    boolean hasSeveral = commands.size() > 1 || commands.getFirst().command() == RedisCommand.MGET;
     return !reads.hasAssumptions()
         && plan.isOneRequest()
-        && (commands.size() > 1 || commands.getFirst().command() == RedisCommand.MGET
+        && (hasSeveral
             ? plan.usesOnlyOwnValues()
             : !plan.copiesValue() || conversation.port.has(FeatureGate.PIPELINES));
   }
