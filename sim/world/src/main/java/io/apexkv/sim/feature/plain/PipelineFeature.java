@@ -12,10 +12,10 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 
 /**
  * Part of {@code connection-order}: one serial order has the successful requests of all pipelines,
@@ -36,7 +36,7 @@ public final class PipelineFeature extends Oracle implements Feature {
 
   private final RunContext context;
   private final List<ArrayDeque<Effect>> histories = new ArrayList<>();
-  private final Map<String, PriorityQueue<Long>> places = new HashMap<>();
+  private final Map<String, PriorityQueue<Long>> places = new TreeMap<>();
 
   private PipelineFeature(RunContext context) {
     super(NAME);
