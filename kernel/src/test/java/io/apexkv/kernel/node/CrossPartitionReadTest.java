@@ -523,7 +523,7 @@ final class CrossPartitionReadTest {
     return writes;
   }
 
-  /** The first transaction outlasts the longest delay of a plain write. */
+  /** The first transaction outlasts the longest delay of a plain write. A long rest follows. */
   @Test
   void aCutOutwaitsASlowTransactionWhilePlainWritesContinue() {
     cluster.fate =
@@ -544,17 +544,13 @@ final class CrossPartitionReadTest {
     assertEquals(2, count(counter), "the first transaction meets the hold, and starts again");
     assertBegins("THEN", MiniTransaction.answer(first));
     assertBegins("THEN", MiniTransaction.answer(second));
-  }
 
-  @Test
-  void aCutThatMustWaitForALongRestIsToldToAskAgain() {
-    aCutOutwaitsASlowTransactionWhilePlainWritesContinue();
-    MiniClient counter = countAll(1);
-    while (!counter.hasAnswer()) {
+    MiniClient resting = countAll(1);
+    while (!resting.hasAnswer()) {
       send(2, "PUT $2c 1");
       cluster.step();
     }
-    assertTrue(ErrorCause.AWAITS_TURN.matches(MiniClient.text(counter.frame())));
+    assertTrue(ErrorCause.AWAITS_TURN.matches(MiniClient.text(resting.frame())));
   }
 
   @Test

@@ -220,7 +220,7 @@ class ForwardedPortTest {
     dialDirectly();
     new MapClient(List.of(foreign), LONG).await("get a map", map -> map.incarnation() != 0);
     ByteArrayOutputStream received = new ByteArrayOutputStream();
-    try (ServerSocket tap = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket tap = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"))) {
       Thread.startVirtualThread(() -> relay(tap, Address.parse(foreign), received));
       String tapped = "127.0.0.1:" + tap.getLocalPort();
       NodeDialer dialer =
