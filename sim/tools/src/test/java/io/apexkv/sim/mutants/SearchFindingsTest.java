@@ -139,8 +139,8 @@ class SearchFindingsTest {
         new Finding(
             "ballast-for-a-table-too-large",
             "kernel.node.DiskSpaceManager",
-            "isBusy = mayFit &&",
-            "lacksRoom && !mayFit && ballast.bytes() > 0"),
+            "return !space.isKnown() || freeBytes() + ballast.bytes()",
+            "ballast.bytes() > 0 && freeBytes() + ballast.bytes() + snapshots.idleBytes() < bytes"),
         new Finding(
             "scrub-restarted-forever",
             "kernel.store.scrub.Scrubber",
