@@ -110,7 +110,7 @@ final class AnswerReader {
         : RedisWords.notANumber();
   }
 
-  /** The same for a request with a final answer, which only the longest value bounds. */
+  /** The error of a pipelined request. Such a request outgrows only the limit on values. */
   RedisError pipelinedFailure() {
     return failure().is(ErrorCause.VALUES_GREW) ? ClausePlan.valueTooLarge() : failure();
   }
