@@ -46,6 +46,12 @@ public interface Inputs {
   /** {@code bytes} more may be sent to this peer. */
   void sendSpace(long nowNanos, int peer, int bytes);
 
+  /**
+   * A peer's frame was incomplete for the last {@code nanos}, in which so many bytes arrived. Its
+   * later frames wait behind that one, so the link may be slow rather than silent.
+   */
+  default void receiving(long nowNanos, int peer, int bytes, long nanos) {}
+
   /** One whole frame from a peer, its length field consistent with {@code length}. */
   void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length);
 

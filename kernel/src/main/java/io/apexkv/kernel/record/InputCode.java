@@ -19,6 +19,7 @@ final class InputCode {
   static final int GREETED = 15;
   static final int DISK_ROOM = 16;
   static final int IDENTIFIED = 17;
+  static final int RECEIVING = 18;
 
   private InputCode() {}
 }

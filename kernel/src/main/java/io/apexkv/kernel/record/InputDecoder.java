@@ -50,6 +50,7 @@ public final class InputDecoder {
       case InputCode.GREETED -> greeted(now);
       case InputCode.PEER_DOWN -> target.peerDown(now, source.u32());
       case InputCode.SEND_SPACE -> target.sendSpace(now, source.u32(), source.u32());
+      case InputCode.RECEIVING -> target.receiving(now, source.u32(), source.u32(), source.u64());
       case InputCode.MESSAGE -> {
         int peer = source.u32();
         int length = source.u32();

@@ -78,6 +78,12 @@ public final class InputEncoder implements Inputs {
   }
 
   @Override
+  public void receiving(long nowNanos, int peer, int bytes, long nanos) {
+    begin(InputCode.RECEIVING, nowNanos).u32(peer).u32(bytes).u64(nanos).end();
+    target.receiving(nowNanos, peer, bytes, nanos);
+  }
+
+  @Override
   public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     begin(InputCode.MESSAGE, nowNanos).u32(peer).end(buffer, offset, length);
     target.message(nowNanos, peer, buffer, offset, length);

@@ -113,6 +113,7 @@ final class InputsInBytesTest {
     assertForm("04" + AT + "00000002", to -> to.peerDown(NOW, 2));
     assertForm("10" + AT + "0000000000000009", to -> to.diskRoom(NOW, 9));
     assertForm("0e" + AT + "0000000000000009", to -> to.missed(NOW, 9));
+    assertForm("12" + AT + "00000002 00000005 0000000000000009", to -> to.receiving(NOW, 2, 5, 9));
     assertForm("05" + AT + "00000002 00001000", to -> to.sendSpace(NOW, 2, 4096));
     assertForm("06" + AT + "00000002 00000003 aabbcc", to -> to.message(NOW, 2, frame, 1, 3));
     assertForm("07" + AT + "00000002 00000000", to -> to.datagram(NOW, 2, frame, 1, 0));

@@ -71,6 +71,8 @@ final class TestPlan {
             0,
             BatchShape.values()[0],
             LossShape.values()[0],
+            0,
+            0,
             0);
     Workload none =
         new Workload(

@@ -67,6 +67,11 @@ public final class MeteredInputs implements Inputs {
   }
 
   @Override
+  public void receiving(long nowNanos, int peer, int bytes, long nanos) {
+    kernel.receiving(nowNanos, peer, bytes, nanos);
+  }
+
+  @Override
   public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     meters.received(nowNanos, peer, buffer, offset, length);
     kernel.message(nowNanos, peer, buffer, offset, length);

@@ -38,16 +38,29 @@ public final class DrillPlans {
 
   /** An endless plan, in which links and disks take at most half a millisecond. */
   public static Plan of(Plan parent, long seed, Cluster cluster) {
-    return of(parent, seed, cluster, LINK, LINK);
+    return of(parent, seed, cluster, LINK, LINK, 0);
   }
 
-  /** An endless plan with these latencies. */
-  public static Plan of(Plan parent, long seed, Cluster cluster, Latency link, Latency disk) {
+  /** An endless plan with these latencies, and this bandwidth of all links; 0 is unlimited. */
+  public static Plan of(
+      Plan parent, long seed, Cluster cluster, Latency link, Latency disk, int bandwidth) {
     return new Plan(
         seed,
         cluster,
         new Shapes(
-            link, link, disk, BATCH, BATCH, 64, 1 << 20, 0, BatchShape.ALL, LossShape.EVEN, 0),
+            link,
+            link,
+            disk,
+            BATCH,
+            BATCH,
+            64,
+            1 << 20,
+            0,
+            BatchShape.ALL,
+            LossShape.EVEN,
+            0,
+            bandwidth,
+            bandwidth),
         parent.workload(),
         List.of(),
         List.of(),

@@ -25,11 +25,16 @@ public final class ClientConnection {
   /** A frame was lost: nothing that was sent later arrives either, and both sides hear of it. */
   boolean broken;
 
+  final Wire upload;
+  final Wire download;
   long lastAtServerNanos;
   long lastAtClientNanos;
   long frames;
 
-  ClientConnection(ClientNetwork network, int client, int node, long number, ClientPort port) {
+  ClientConnection(
+      ClientNetwork network, int client, int node, long number, ClientPort port, int bandwidth) {
+    upload = new Wire(bandwidth);
+    download = new Wire(bandwidth);
     this.network = network;
     this.client = client;
     this.node = node;
@@ -74,6 +79,8 @@ public final class ClientConnection {
     CONNECTED,
     REQUEST,
     REPLY,
+    REQUEST_SEGMENT,
+    REPLY_SEGMENT,
     CLIENT_LOSES,
     SERVER_LOSES
   }

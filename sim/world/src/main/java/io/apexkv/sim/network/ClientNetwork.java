@@ -53,7 +53,8 @@ public final class ClientNetwork {
   /** A client tries to connect; it will hear {@code connected} or {@code disconnected}. */
   public ClientConnection connect(int client, int node, ClientPort port) {
     ClientConnection connection =
-        new ClientConnection(this, client, node, connections[client]++, port);
+        new ClientConnection(
+            this, client, node, connections[client]++, port, shapes.clientBandwidth());
     connection.clientOpen = true;
     if (connects(connection)) {
       travel(connection, Step.ACCEPT, Travel.NOTHING, queue.nowNanos());
@@ -154,6 +155,12 @@ public final class ClientNetwork {
           connection.port.received(connection, travel.frame);
         }
       }
+      case REQUEST_SEGMENT, REPLY_SEGMENT -> {
+        boolean isUpload = travel.step == Step.REQUEST_SEGMENT;
+        if (connection.clientOpen && arrives(connection, isUpload)) {
+          connection.port.progressed(connection, isUpload);
+        }
+      }
       case CLIENT_LOSES -> {
         if (connection.clientOpen) {
           clientEnds(connection);
@@ -233,7 +240,15 @@ public final class ClientNetwork {
       noise.count(FaultKind.DELAY);
       nanos += luck.below(100 * MILLI, Purpose.SLOW, path, identity, 1);
     }
-    long arrival = startNanos + nanos;
+    long latency = nanos;
+    Step segment = toServer ? Step.REQUEST_SEGMENT : Step.REPLY_SEGMENT;
+    Wire wire = toServer ? connection.upload : connection.download;
+    long arrival =
+        latency
+            + wire.send(
+                startNanos,
+                frame.length,
+                at -> queue.at(at + latency, new Travel(connection, segment, Travel.NOTHING)));
     if (toServer) {
       arrival = Math.max(arrival, connection.lastAtServerNanos);
       connection.lastAtServerNanos = arrival;

@@ -17,6 +17,9 @@ public interface ClientPort {
   /** The connection was refused, could not be made, or is lost. */
   void disconnected(ClientConnection connection);
 
+  /** On a link with a bandwidth, {@link Wire#SEGMENT_BYTES} more have been sent or received. */
+  default void progressed(ClientConnection connection, boolean isUpload) {}
+
   /** A whole frame has come. */
   void received(ClientConnection connection, byte[] frame);
 }

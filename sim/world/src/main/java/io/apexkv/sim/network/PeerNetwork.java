@@ -3,6 +3,7 @@ package io.apexkv.sim.network;
 import io.apexkv.kernel.HandshakeClaim;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
@@ -153,7 +154,11 @@ public final class PeerNetwork {
     long path = (long) from << 8 | to;
     long identity = link.identities[side].next(frame);
     long usual = shapes.peerLink().nanos(luck.draw(Purpose.TRAVEL, path, identity, 0));
-    long travel = link.distance[side] * usual;
+    long latency = link.distance[side] * usual;
+    long leftNanos =
+        link.wires[side].send(
+            startNanos, frame.length, at -> sendSegment(link, side, at + latency));
+    long travel = leftNanos - startNanos + latency;
     FrameRule.Fate fate = fate(from, to, frame);
     if (fate != FrameRule.Fate.PASS) {
       long inOrder = inOrder(link, side, startNanos + travel);
@@ -194,6 +199,19 @@ public final class PeerNetwork {
     if (later != Noise.NOTHING) {
       deliver(link, side, startNanos, arrival + later, frame, false, false);
     }
+  }
+
+  private void sendSegment(SimPeerLink link, int side, long arrivalNanos) {
+    long epoch = link.epoch;
+    int from = link.nodes[side];
+    Runnable arrive =
+        () -> {
+          boolean isCurrent = epoch == link.epoch && !link.losing;
+          if (isCurrent && reach.passes(Reach.node(from), Reach.node(link.nodes[1 - side]))) {
+            port(link, 1 - side).receiving(from, link.wires[side].nanos(Wire.SEGMENT_BYTES));
+          }
+        };
+    queue.at(inOrder(link, side, arrivalNanos), Event.of(arrive));
   }
 
   /** A frame meets the fate that was decided. Its sender is none the wiser, and has its credit. */
@@ -436,6 +454,7 @@ public final class PeerNetwork {
     link.epoch++;
     for (int side = 0; side < 2; side++) {
       link.up[side] = true;
+      link.wires[side] = new Wire(shapes.peerBandwidth());
       PeerPort port = port(link, side);
       HandshakeClaim claim = side == 0 ? higher : lower;
       if (claim == null) {

@@ -31,6 +31,9 @@ public interface PeerPort {
   /** See {@link io.apexkv.kernel.Inputs#sendSpace}. */
   void sendSpace(int peer, int bytes);
 
+  /** A segment ends inside a frame; see {@link io.apexkv.kernel.Inputs#receiving}. */
+  default void receiving(int peer, long nanos) {}
+
   /** See {@link io.apexkv.kernel.Inputs#message}. */
   void message(int peer, byte[] frame);
 }

@@ -33,6 +33,9 @@ final class SimPeerLink {
 
   final FrameIdentity[] identities = {new FrameIdentity(), new FrameIdentity()};
 
+  /** By sending side; those of the last connection. */
+  final Wire[] wires = new Wire[2];
+
   /** Grows with every connection and every loss: frames of an older period are not delivered. */
   long epoch;
 

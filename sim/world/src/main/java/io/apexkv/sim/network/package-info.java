@@ -10,6 +10,7 @@
  *   <li>{@link io.apexkv.sim.network.ClientNetwork} has the connections of clients. They behave
  *       exactly like TCP: frames arrive in order or the connection breaks, and no frame arrives
  *       twice.
+ *   <li>{@link io.apexkv.sim.network.Wire} gives both kinds of connection their bandwidth.
  * </ul>
  *
  * <p>Random choices for a frame depend on the seed, its link, its identity ({@link

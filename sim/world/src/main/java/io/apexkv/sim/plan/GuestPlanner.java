@@ -68,7 +68,7 @@ public final class GuestPlanner {
     return new Plan(
         quiet.seed(),
         cluster,
-        Planner.shapes(Planner.section(luck, 3)),
+        Planner.shapes(Planner.section(luck, 3), /* isLimited= */ false),
         quiet.workload(),
         enabled,
         faults,

@@ -47,6 +47,10 @@ final class PlanText {
     row("lost connections", Quantities.percent(shapes.resetPerMillion()) + " of partitions");
     row("struck frames", word(shapes.loss()));
     row("far links", Quantities.percent(shapes.farPerMillion()));
+    if (shapes.peerBandwidth() > 0 || shapes.clientBandwidth() > 0) {
+      row("bandwidth of servers", bytes(shapes.peerBandwidth()) + " a second");
+      row("bandwidth of clients", bytes(shapes.clientBandwidth()) + " a second");
+    }
   }
 
   void workload(Workload workload) {

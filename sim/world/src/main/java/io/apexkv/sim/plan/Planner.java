@@ -128,7 +128,8 @@ public final class Planner {
     if (recipe.has(SwarmOption.READ_LEASES)) {
       cluster = cluster.with(cluster.timing().with(ReadLeaseMode.USED));
     }
-    Shapes shapes = shapes(section(recipe.luckOf(PlanParameter.LATENCIES), 3));
+    Luck latencies = recipe.luckOf(PlanParameter.LATENCIES);
+    Shapes shapes = shapes(section(latencies, 3), section(latencies, 1300).chance(1, 4));
     long livenessNanos = 3 * SECOND + 15 * cluster.timing().electionTimeoutNanos();
     int core = core(phases, cluster);
     Outsiders outsiders = oneOf(phases, Outsiders.values());
@@ -392,7 +393,7 @@ public final class Planner {
     }
   }
 
-  static Shapes shapes(Prng prng) {
+  static Shapes shapes(Prng prng, boolean isLimited) {
     Latency peer = latency(prng, 20 + prng.below(500), 10 + prng.below(1000), 30_000, 6);
     Latency client = latency(prng, 20 + prng.below(300), 10 + prng.below(500), 20_000, 5);
     long diskSpread = 10 + prng.below(prng.chance(1, 3) ? 3000 : 200);
@@ -418,7 +419,14 @@ public final class Planner {
         resets,
         batches,
         loss,
-        far ? (int) prng.below(Luck.MILLION / 2) : 0);
+        far ? (int) prng.below(Luck.MILLION / 2) : 0,
+        isLimited ? bandwidth(prng) : 0,
+        isLimited ? bandwidth(prng) : 0);
+  }
+
+  /** 1 to 16 MiB a second, which still carries a run's load. Slower links have a drill. */
+  private static int bandwidth(Prng prng) {
+    return 1 << (20 + prng.below(5));
   }
 
   /** A heavy shape has a tail of its own, and begins with a narrow range. */

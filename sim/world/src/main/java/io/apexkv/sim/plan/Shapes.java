@@ -17,6 +17,8 @@ import io.apexkv.sim.event.Latency;
  * @param loss how the frames that a fault strikes are spread over time and links
  * @param farPerMillion how many directed links of a million are far: what travels there takes four
  *     times as long as elsewhere, and no longer on its way back
+ * @param peerBandwidth bytes a second in each direction between two servers; 0 is unlimited
+ * @param clientBandwidth the same for each connection of a client
  */
 public record Shapes(
     Latency peerLink,
@@ -29,7 +31,9 @@ public record Shapes(
     int resetPerMillion,
     BatchShape batches,
     LossShape loss,
-    int farPerMillion) {
+    int farPerMillion,
+    int peerBandwidth,
+    int clientBandwidth) {
 
   /** The same shapes, where no delay has a tail or is long for its link. */
   public Shapes withoutTails() {
@@ -44,6 +48,8 @@ public record Shapes(
         resetPerMillion,
         batches,
         loss,
+        0,
+        0,
         0);
   }
 

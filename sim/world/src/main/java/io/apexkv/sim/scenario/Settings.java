@@ -142,6 +142,10 @@ final class Settings {
       named("loss", LossShape.values(), plan -> plan.shapes().loss());
   private static final Setting<Integer> FAR =
       add("far-links", ValueFormats.perMillion(), 0, plan -> plan.shapes().farPerMillion());
+  private static final Setting<Integer> PEER_BANDWIDTH =
+      bytes("peer-bandwidth", 0, plan -> plan.shapes().peerBandwidth());
+  private static final Setting<Integer> CLIENT_BANDWIDTH =
+      bytes("client-bandwidth", 0, plan -> plan.shapes().clientBandwidth());
 
   // Clients.
 
@@ -460,7 +464,9 @@ final class Settings {
             get(RESETS),
             get(BATCHES),
             get(LOSS),
-            get(FAR));
+            get(FAR),
+            get(PEER_BANDWIDTH),
+            get(CLIENT_BANDWIDTH));
     Workload workload =
         new Workload(
             get(SESSION_CLIENTS),

@@ -44,6 +44,7 @@ record Input(
 
   static final int MISSED = 16;
   static final int DISK_ROOM = 17;
+  static final int RECEIVING = 18;
 
   static final byte[] NO_BYTES = {};
 }

@@ -15,6 +15,7 @@ import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.ClientConnection;
+import io.apexkv.sim.network.Wire;
 import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.Shapes;
 import java.nio.ByteBuffer;
@@ -398,6 +399,8 @@ final class Process implements DiskListener, Lateness {
         effects.credit((int) input.number(), (int) input.argument());
         kernel.sendSpace(now, (int) input.number(), (int) input.argument());
       }
+      case Input.RECEIVING ->
+          kernel.receiving(now, (int) input.number(), Wire.SEGMENT_BYTES, input.argument());
       case Input.MESSAGE -> kernel.message(now, (int) input.number(), frame, 0, bytes.length);
       case Input.DATAGRAM -> kernel.datagram(now, (int) input.number(), frame, 0, bytes.length);
       case Input.CONNECTION_OPENED -> open(now, input.number());

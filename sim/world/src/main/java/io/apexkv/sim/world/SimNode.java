@@ -389,6 +389,14 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   }
 
   @Override
+  public void receiving(int peer, long nanos) {
+    Process running = process;
+    if (running != null) {
+      running.arrived(Input.RECEIVING, peer, nanos, Input.NO_BYTES);
+    }
+  }
+
+  @Override
   public void message(int peer, byte[] frame) {
     Process running = process;
     if (running != null) {

@@ -71,6 +71,11 @@ class ClientNetworkTest {
     }
 
     @Override
+    public void progressed(ClientConnection connection, boolean isUpload) {
+      heard.add(isUpload ? "up" : "down");
+    }
+
+    @Override
     public void received(ClientConnection connection, byte[] frame) {
       heard.add("received " + frame[0]);
     }
@@ -99,6 +104,23 @@ class ClientNetworkTest {
     pass();
     assertEquals(List.of("opened 1", "request 1"), server.heard);
     assertEquals(List.of("connected", "received 2"), client.heard);
+  }
+
+  @Test
+  void withABandwidthAClientSeesTheProgressOfBothDirections() {
+    ClientNetwork slow =
+        new ClientNetwork(
+            queue, new Luck(3), EvenLoss.shapes(2000), reach, noise, new ServerPort[] {server});
+    ClientConnection connection = slow.connect(0, 1, client);
+    pass();
+    slow.request(connection, new byte[2000]);
+    pass();
+    assertEquals(List.of("opened 1"), server.heard);
+    slow.reply(connection, new byte[3000], queue.nowNanos());
+    pass();
+    pass();
+    assertEquals(List.of("opened 1", "request 0"), server.heard);
+    assertEquals(List.of("connected", "up", "down", "down", "received 0"), client.heard);
   }
 
   @Test

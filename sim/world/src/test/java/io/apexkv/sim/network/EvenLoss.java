@@ -10,6 +10,10 @@ final class EvenLoss {
   private EvenLoss() {}
 
   static Shapes shapes() {
+    return shapes(0);
+  }
+
+  static Shapes shapes(int bandwidth) {
     Shapes drawn = Features.plan(5).shapes();
     return new Shapes(
         drawn.peerLink(),
@@ -22,6 +26,8 @@ final class EvenLoss {
         drawn.resetPerMillion(),
         drawn.batches(),
         LossShape.EVEN,
-        drawn.farPerMillion());
+        drawn.farPerMillion(),
+        bandwidth,
+        bandwidth);
   }
 }

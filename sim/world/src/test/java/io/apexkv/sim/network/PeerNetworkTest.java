@@ -61,6 +61,11 @@ class PeerNetworkTest {
       heard.add(Long.toString(ByteBuffer.wrap(frame).getLong(64)));
     }
 
+    @Override
+    public void receiving(int peer, long nanos) {
+      heard.add("segment");
+    }
+
     List<String> frames() {
       return heard.stream().filter(each -> !each.equals("up") && !each.equals("down")).toList();
     }
@@ -116,6 +121,21 @@ class PeerNetworkTest {
     pass(SECOND);
     sendMany(APPEND, 500);
     assertEquals(numbers(500), ports[1].frames());
+  }
+
+  @Test
+  void withABandwidthAFrameArrivesInSegmentsAndDelaysTheNextOne() {
+    Port[] ends = {new Port(), new Port()};
+    PeerNetwork slow =
+        new PeerNetwork(queue, new Luck(3), EvenLoss.shapes(1000), reach, noise, ends);
+    pass(SECOND);
+    ByteBuffer frames = ByteBuffer.allocate(3080);
+    frames.putInt(0, 3000).putLong(64, 7).putInt(3000, 80).putLong(3064, 8);
+    slow.send(queue.nowNanos(), 1, 2, frames, 0, 3080);
+    pass(3 * SECOND);
+    assertEquals(List.of("segment", "segment"), ends[1].frames());
+    pass(SECOND);
+    assertEquals(List.of("segment", "segment", "7", "8"), ends[1].frames());
   }
 
   @Test

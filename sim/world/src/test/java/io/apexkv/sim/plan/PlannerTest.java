@@ -161,6 +161,7 @@ class PlannerTest {
     assertEquals(Arrival.values().length, drawn(plan -> plan.workload().arrival()).size());
     assertEquals(ValueShape.values().length, drawn(plan -> plan.workload().valueShape()).size());
     assertEquals(2, drawn(plan -> plan.shapes().farPerMillion() > 0).size());
+    assertEquals(2, drawn(plan -> plan.shapes().peerBandwidth() > 0).size());
   }
 
   @Test

@@ -85,6 +85,11 @@ class EverythingIsSentTest {
         .forEach(this::run);
     fitting(SwarmOption.LOST_MAJORITY, SwarmOption.KEYSPACES).limit(1).forEach(this::run);
     fitting(SwarmOption.HISTORY).limit(1).forEach(this::run);
+    fitting()
+        .filter(plan -> plan.shapes().peerBandwidth() > 0)
+        .limit(MAX_RUNS)
+        .takeWhile(plan -> unused.contains("input receiving"))
+        .forEach(this::run);
     fitting(SwarmOption.TRANSACTIONS, SwarmOption.EVERY_ACTIVITY)
         .filter(plan -> KINDS.stream().allMatch(kind -> Needs.any(kind).test(plan)))
         .limit(MAX_RUNS)

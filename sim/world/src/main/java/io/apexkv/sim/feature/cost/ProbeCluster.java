@@ -103,7 +103,7 @@ final class ProbeCluster {
             .with(new MemtableFlushPolicy(MemtableFlushPolicy.Mode.ALWAYS, memtableBytes))
             .withKnobs(knobs);
     Latency disk = new Latency((200 + random(400)) * MICRO, 50 * MICRO, 0, 1);
-    return DrillPlans.of(parent, prng.next(), cluster, LINK, disk);
+    return DrillPlans.of(parent, prng.next(), cluster, LINK, disk, 0);
   }
 
   ProbeClient newClient() {

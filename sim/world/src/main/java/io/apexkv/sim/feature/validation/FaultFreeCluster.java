@@ -48,7 +48,7 @@ final class FaultFreeCluster {
   FaultFreeCluster(Plan parent, SubjectFactory factory, Prng prng) {
     this.prng = prng;
     Cluster cluster = DrillPlans.cluster(NODES, 1, ELECTION_NANOS);
-    world = new World(DrillPlans.of(parent, prng.next(), cluster, LINK, DISK), factory);
+    world = new World(DrillPlans.of(parent, prng.next(), cluster, LINK, DISK, 0), factory);
     await("the start", () -> leader() != 0 && world.hasIdentity());
     sleep(2 * ELECTION_NANOS);
   }
