@@ -104,6 +104,13 @@ public final class Admission {
     return connection == null || connection.isRevoked;
   }
 
+  /** When a request's timeouts begin. A streamed one waits for the answers before it. */
+  public long timeoutStartNanos(Request request) {
+    Connection connection = request.isStreamed ? connections.get(request.origin) : null;
+    return Math.max(
+        request.startedNanos, connection == null ? Long.MIN_VALUE : connection.progressNanos);
+  }
+
   /** The {@link Principal#quotaKey} of a client's request. */
   public int quotaKeyOf(Request request) {
     return Objects.requireNonNull(connection(request.origin)).who.quotaKey();

@@ -44,10 +44,13 @@ public final class AnswerOrder {
       keep(connection, to, bytes);
       return;
     }
-    if (clock.nowNanos() - to.startedNanos >= Timing.LATE_ANSWER_NANOS
+    if (clock.nowNanos() - admission.timeoutStartNanos(to) >= Timing.LATE_ANSWER_NANOS
         && to.command != ClientCommand.LONG_READ) {
       close(connection.id);
       return;
+    }
+    if (ClientFrame.command(replies.buffer(), replies.offset()) != ClientAnswer.ERROR) {
+      connection.progressNanos = clock.nowNanos();
     }
     replies.add(connection.id, bytes);
     connection.nextAnswer++;

@@ -56,9 +56,14 @@ public final class Answers {
     }
   }
 
-  /** Whether there is room for so many bytes of promised answers, to this request's peer. */
+  /** Whether there is room for one more promised answer of this size, to this request's peer. */
   public boolean mayPromise(Request to, int bytes) {
     return forwarded.mayPromise(to.peer(), bytes);
+  }
+
+  /** Keeps space for an answer to a peer; negative bytes release it. */
+  public void promise(int bytes) {
+    forwarded.promise(bytes);
   }
 
   /** An answer that is one string of ASCII characters: ERROR, REDIRECT. */

@@ -64,7 +64,7 @@ public final class Connection {
   /** The most requests of its next window. */
   public int windowLimit = WindowStep.MAX_REQUESTS;
 
-  /** The number and the group of the last write that its pipeline has routed. */
+  /** The number and the group of the last write or streamed read that its pipeline has routed. */
   public long lastWrite = -1;
 
   public long lastWriteGroup;
@@ -73,6 +73,9 @@ public final class Connection {
 
   /** The number of the ordered answer that leaves next. */
   long nextAnswer = 1;
+
+  /** When its last ordered answer left that was no error. */
+  long progressNanos = Long.MIN_VALUE;
 
   /** Answers that came before their turn: number and place among the {@link KeptFrames}. */
   @Nullable LongLongMap earlyAnswers;

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.clients;
 
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import java.nio.ByteBuffer;
 
@@ -23,6 +24,9 @@ public final class ForwardAnswers {
   private final Memory memory;
   private final LongMap<AnswerBacklog> backlogs = new LongMap<>();
   private Loopback loopback = (_, _, _, _, _) -> {};
+
+  /** The space that is kept for the answers to reads that cannot be repeated, of all peers. */
+  private int promisedBytes;
 
   public ForwardAnswers(ForwardLink link, Memory memory) {
     this.link = link;
@@ -55,7 +59,8 @@ public final class ForwardAnswers {
 
   /**
    * Whether a large answer can be sent or kept. A quarter of each backlog is left to small ones,
-   * among them the refusals that are sent in place of large ones.
+   * among them the refusals that are sent in place of large ones. Promised answers get half of that
+   * quarter, and what they need beyond it.
    */
   boolean hasRoom(int peer, int bytes) {
     AnswerBacklog backlog = backlogs.get(peer);
@@ -64,12 +69,18 @@ public final class ForwardAnswers {
           || link.hasRoom(peer, bytes)
           || bytes <= memory.chunkBytes() / 4 * 3;
     }
-    return backlog.usedBytes() + bytes <= memory.chunkBytes() / 4 * 3;
+    int excessBytes = Math.max(0, promisedBytes - memory.chunkBytes() / 8);
+    return backlog.usedBytes() + excessBytes + bytes <= memory.chunkBytes() / 4 * 3;
   }
 
-  /** Whether answers of so many bytes will surely be kept: in half of that last quarter. */
+  /** Whether one more answer of this size will surely be kept. */
   boolean mayPromise(int peer, int bytes) {
-    return bytes <= memory.chunkBytes() / 8 && hasRoom(peer, bytes);
+    return promisedBytes <= memory.chunkBytes() / 8 && hasRoom(peer, promisedBytes + bytes);
+  }
+
+  void promise(int bytes) {
+    promisedBytes += bytes;
+    Check.that(promisedBytes >= 0, "only promised room is given back", promisedBytes);
   }
 
   /** Sends what was kept, as far as there is room. */

@@ -24,7 +24,11 @@ public final class PendingReads {
 
   private final ArrayList<Slot> slots = new ArrayList<>();
   private final LongQueue free = new LongQueue();
-  private int promisedBytes;
+  private final Answers answers;
+
+  public PendingReads(Answers answers) {
+    this.answers = answers;
+  }
 
   /**
    * Keeps a read; returns its slot.
@@ -48,22 +52,13 @@ public final class PendingReads {
     slot.keyLength = keyLength;
     slot.hash = hash;
     slot.isUsed = true;
+    answers.promise(request.promisedBytes);
     return number;
-  }
-
-  /** The sum of {@link Request#promisedBytes}. */
-  public int promisedBytes() {
-    return promisedBytes;
-  }
-
-  public void promise(int slot, int bytes) {
-    request(slot).promisedBytes = bytes;
-    promisedBytes += bytes;
   }
 
   /** Counts the space for the answer of a read that has not arrived; negative bytes release it. */
   public void promise(int bytes) {
-    promisedBytes += bytes;
+    answers.promise(bytes);
   }
 
   public Request request(int slot) {
@@ -104,8 +99,7 @@ public final class PendingReads {
     Slot slot = slots.get(number);
     Check.that(slot.isUsed, "a slot is freed once, so that no two reads share it", number);
     slot.isUsed = false;
-    promisedBytes -= slot.request.promisedBytes;
-    Check.that(promisedBytes >= 0, "only promised room is given back", promisedBytes);
+    answers.promise(-slot.request.promisedBytes);
     if (slot.key.capacity() > USUAL_KEY_BYTES) {
       slot.key = ByteBuffer.allocate(USUAL_KEY_BYTES);
     }

@@ -46,7 +46,9 @@ public final class Request {
   /** Whether it gets a {@link Answers#receipt} when it has its place in the leader's log. */
   public boolean getsReceipt;
 
-  /** Of a forwarded GET with a receipt: an answer of this size has room on its way back. */
+  /**
+   * Of a forwarded GET that cannot be repeated: an answer of this size has room on its way back.
+   */
   public int promisedBytes;
 
   /** Whether it has {@link ClientFrame#FLAG_PIPELINED}. */
@@ -54,6 +56,12 @@ public final class Request {
 
   /** Whether it also has {@link ClientFrame#FLAG_IN_ORDER}. */
   public boolean isInOrder;
+
+  /**
+   * Whether it is in order, and the cluster has one partition. Its stream alone then keeps the
+   * order, also of reads: the leader holds a GET until there is space for the answer.
+   */
+  public boolean isStreamed;
 
   /** Whether it is a cross-partition transaction. Only its steps wait for locked keys. */
   public boolean isCoordinated;
@@ -161,5 +169,6 @@ public final class Request {
     target.keyHash = keyHash;
     target.onlyKeyHash = onlyKeyHash;
     target.isInOrder = isInOrder;
+    target.isStreamed = isStreamed;
   }
 }

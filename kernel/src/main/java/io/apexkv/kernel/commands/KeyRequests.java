@@ -114,10 +114,12 @@ public final class KeyRequests implements CommandHandler {
 
   @Override
   public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
-    request.getsReceipt =
-        request.isPipelined
-            && (placement.partitions() > 1 || mayBeReordered(request))
-            && (!request.forwarded() || request.isReserved() || maps.allows(FeatureGate.PIPELINES));
+    if (request.isPipelined && placement.partitions() > 1) {
+      request.getsReceipt =
+          !request.forwarded() || request.isReserved() || maps.allows(FeatureGate.PIPELINES);
+    } else if (request.isInOrder) {
+      request.isStreamed = request.forwarded() || maps.allows(FeatureGate.PIPELINES);
+    }
     switch (request.command) {
       case ClientCommand.GET, ClientCommand.GET_ITEM -> read(request, frame, offset, length);
       case ClientCommand.PUT, ClientCommand.DEL, ClientCommand.CAS, ClientCommand.TXN ->
@@ -143,14 +145,6 @@ public final class KeyRequests implements CommandHandler {
     return true;
   }
 
-  /** A sole partition's leader keeps the order, but another node may have to send a read again. */
-  private boolean mayBeReordered(Request request) {
-    return request.isInOrder
-        && (request.forwarded()
-            || !routes.get(placement.groupAt(0)).raft().isLeader()
-            || pipelines.hasQueue(request.origin));
-  }
-
   private void read(Request request, ByteBuffer frame, int offset, int length) {
     request.allowsStale = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_STALE) != 0;
     request.wantsLength = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_LENGTH) != 0;
@@ -172,7 +166,6 @@ public final class KeyRequests implements CommandHandler {
   private boolean isQueued(
       Request request, long group, boolean isRead, ByteBuffer frame, int offset, int length) {
     return request.isInOrder
-        && request.getsReceipt
         && request.ordered()
         && !request.hasWaited
         && pipelines.queues(request, group, isRead, frame, offset, length);
@@ -604,8 +597,8 @@ public final class KeyRequests implements CommandHandler {
     boolean isTransaction = code == ClientCommand.TXN;
     int key = isTransaction ? transaction.clauses().keyOffset(0) : operation.keyOffset();
     int keyLength = isTransaction ? transaction.clauses().keyLength(0) : operation.keyLength();
-    // With one partition, the hash only identifies related forwarded requests, and reserved keys.
-    boolean matters = placement.partitions() > 1 || request.ordered() || routes.hasReservations();
+    // With one partition, the hash only identifies related forwarded requests.
+    boolean matters = placement.partitions() > 1 || request.ordered();
     long hash = matters ? Placement.hash(frame, key, keyLength) : 0;
     boolean hasOtherKeys =
         request.command == ClientCommand.LONG_TXN

@@ -33,6 +33,8 @@ import java.util.Objects;
  *
  * <p>A receipt from another node takes a round trip. If several would be needed, the node reserves
  * the keys of a <i>window</i> of requests in one round trip, and then sends all that are granted.
+ *
+ * <p>With one partition, requests are {@linkplain Request#isStreamed streamed}: all follow at once.
  */
 public final class Pipelines {
 
@@ -97,6 +99,7 @@ public final class Pipelines {
   private final Forwards forwards;
   private final StepCalls steps;
   private final MapService maps;
+  private final boolean hasOnePartition;
   private final int maxReserveBytes;
   private final long grantNanos;
 
@@ -123,6 +126,7 @@ public final class Pipelines {
     this.forwards = forwards;
     this.steps = steps;
     this.maps = maps;
+    hasOnePartition = config.placement().partitions() == 1;
     maxReserveBytes = Math.min(config.limits().maxValueBytes(), MAX_RESERVE_BYTES);
     grantNanos = lapseNanos / 2;
   }
@@ -136,7 +140,8 @@ public final class Pipelines {
     Connection connection = Objects.requireNonNull(admission.connection(request.origin));
     if (connection.queuedRequests == 0
         && (follows(connection, request, group)
-            || (isNext(connection, request) && remoteLeader(group) == 0))) {
+            || (hasOnePartition && forwards.leads(group))
+            || (isNext(connection, request) && (hasOnePartition || remoteLeader(group) == 0)))) {
       noteSent(connection, request, group, isRead);
       return false;
     }
@@ -159,10 +164,6 @@ public final class Pipelines {
     return true;
   }
 
-  boolean hasQueue(long connection) {
-    return pipelines.containsKey(connection);
-  }
-
   private int remoteLeader(long group) {
     return group == NO_GROUP ? 0 : forwards.reachableLeader(group);
   }
@@ -171,7 +172,7 @@ public final class Pipelines {
     return connection.placed() == request.answerNumber - 1;
   }
 
-  /** Whether the request before it is a write of its group that is not placed yet. */
+  /** Whether the request before it is an unplaced write or streamed read of its group. */
   private static boolean follows(Connection connection, Request request, long group) {
     return connection.lastWrite == request.answerNumber - 1
         && connection.lastWriteGroup == group
@@ -179,7 +180,7 @@ public final class Pipelines {
   }
 
   private static void noteSent(Connection connection, Request request, long group, boolean isRead) {
-    if (!isRead && group != NO_GROUP) {
+    if ((!isRead || request.isStreamed) && group != NO_GROUP) {
       connection.lastWrite = request.answerNumber;
       connection.lastWriteGroup = group;
     }
@@ -240,7 +241,8 @@ public final class Pipelines {
   private boolean reserve(Pipeline pipeline) {
     Connection connection = pipeline.connection;
     Queued first = pipeline.queue.getFirst();
-    if (!isNext(connection, first.request)
+    if (hasOnePartition
+        || !isNext(connection, first.request)
         || remoteLeader(first.group) == 0
         || connection.windowLimit < MIN_WINDOW
         || admission.hasLeft(connection.id)

@@ -78,13 +78,14 @@ public final class GroupReads implements Applier.Reads {
       answers.error(request, NO_TICK);
       return;
     }
+    if (request.getsReceipt && request.isGet()) { // a reserved GET has had its promise before
+      request.getsReceipt =
+          tryPromise(request, buffer, keyOffset, keyLength) || request.isReserved();
+    }
     int slot = keep(request, buffer, keyOffset, keyLength);
-    Request read = reads.request(slot);
-    read.getsReceipt =
-        read.getsReceipt && readAnswers.tryPromise(slot, engine, writes.largestBytes());
-    if (read.getsReceipt) {
+    if (request.getsReceipt) {
       writes.promise();
-      answers.receipt(read);
+      answers.receipt(request);
     }
     register(Math.max(tick, dependencies.indexFor(slot)), slot);
   }
@@ -95,9 +96,15 @@ public final class GroupReads implements Applier.Reads {
    * @param writtenBytes the size of the largest write that may come before the GET
    */
   public int promisable(Request from, ByteBuffer key, int writtenBytes) {
-    long hash = engine.hash(key, 0, key.capacity());
     int largestBytes = Math.max(writtenBytes, writes.largestBytes());
-    return readAnswers.promisable(from, engine, hash, key, key.capacity(), largestBytes);
+    return readAnswers.promisable(from, engine, key, 0, key.capacity(), largestBytes);
+  }
+
+  /** Sets {@link Request#promisedBytes} of a GET; false if its answer may find no space. */
+  public boolean tryPromise(Request get, ByteBuffer key, int offset, int length) {
+    int bytes = readAnswers.promisable(get, engine, key, offset, length, writes.largestBytes());
+    get.promisedBytes = Math.max(get.isReserved() ? get.promisedBytes : 0, bytes);
+    return bytes >= 0;
   }
 
   private void register(long index, int slot) {

@@ -44,7 +44,7 @@ public final class GroupServices {
   private final Admission admission;
   private final Answers answers;
   private final RequestRerouter rerouter;
-  private final PendingReads reads = new PendingReads();
+  private final PendingReads reads;
   private final ReadExecutor readAnswers;
   private final TransactionWorkspace drafts;
 
@@ -74,6 +74,7 @@ public final class GroupServices {
     this.admission = admission;
     this.answers = answers;
     this.rerouter = rerouter;
+    reads = new PendingReads(answers);
     readAnswers = new ReadExecutor(config, clock, reads, admission, answers, histories);
     drafts = new TransactionWorkspace(config.placement(), config.knobs());
   }

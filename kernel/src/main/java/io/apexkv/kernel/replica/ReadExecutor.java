@@ -76,37 +76,24 @@ final class ReadExecutor {
   }
 
   /**
-   * Whether a read can keep its place. A GET cannot if its value is long, or if its answer may find
-   * no room on the way to a peer. A reserved GET has passed that test before.
+   * The space that a GET's answer needs on its way; -1 if that cannot be promised. A long value
+   * gets a promise only if the GET is streamed, because the others can wait for their answer.
    *
-   * @param writtenBytes the size of the largest pending write, which may replace the value
+   * @param writtenBytes the size of the largest write that may replace the value first
    */
-  boolean tryPromise(int slot, Engine engine, int writtenBytes) {
-    Request read = reads.request(slot);
-    if (!read.isGet()) {
-      return true;
-    }
-    int bytes =
-        promisable(
-            read, engine, reads.hash(slot), reads.key(slot), reads.keyLength(slot), writtenBytes);
-    reads.promise(slot, Math.max(bytes, read.promisedBytes));
-    return bytes >= 0 || read.isReserved();
-  }
-
-  /** The space that a GET's answer needs on its way; -1 if that cannot be promised. */
   int promisable(
-      Request to, Engine engine, long hash, ByteBuffer key, int length, int writtenBytes) {
+      Request to, Engine engine, ByteBuffer key, int offset, int length, int writtenBytes) {
     int valueBytes =
-        switch (engine.peek(hash, key, 0, length, value)) {
+        switch (engine.peek(engine.hash(key, offset, length), key, offset, length, value)) {
           case ABSENT -> 0;
           case PRESENT -> value.fullLength();
-          case UNKNOWN -> engine.maxValueBytes(key, 0, length);
+          case UNKNOWN -> engine.maxValueBytes(key, offset, length);
         };
-    if (valueBytes > SHORT_VALUE_BYTES || !to.forwarded()) {
-      return valueBytes <= SHORT_VALUE_BYTES ? 0 : -1;
+    if (valueBytes > SHORT_VALUE_BYTES && !to.isStreamed) {
+      return -1;
     }
-    int bytes = Math.max(valueBytes, writtenBytes) + ANSWER_HEAD_BYTES;
-    return answers.mayPromise(to, reads.promisedBytes() + bytes) ? bytes : -1;
+    int bytes = to.forwarded() ? Math.max(valueBytes, writtenBytes) + ANSWER_HEAD_BYTES : 0;
+    return bytes == 0 || answers.mayPromise(to, bytes) ? bytes : -1;
   }
 
   /** About how long the answer would be. A page or a transaction counts as the longest value. */

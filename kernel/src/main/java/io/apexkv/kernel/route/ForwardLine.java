@@ -20,7 +20,8 @@ import java.util.ArrayDeque;
  *   another write              no: it may have been applied
  *   a read                     yes, unless its connection has sent such a write to the same key
  *                              behind it: the read must not see that. A request with several keys
- *                              counts for every key
+ *                              counts for every key. A streamed read must precede every later
+ *                              request, so no such write and no answer may follow it
  * </pre>
  */
 final class ForwardLine {
@@ -53,15 +54,11 @@ final class ForwardLine {
   /** It has handed over, and its last answers are still on their way. */
   boolean awaitsOldLeader;
 
-  /** With its own stream, a connection that waits for a locked or held key delays no other. */
-  private final boolean usesStreams;
-
   private final ArrayDeque<ForwardedRequest> sent = new ArrayDeque<>();
   private final ArrayDeque<ForwardedRequest> waiting = new ArrayDeque<>();
 
-  ForwardLine(long group, boolean usesStreams) {
+  ForwardLine(long group) {
     this.group = group;
-    this.usesStreams = usesStreams;
   }
 
   boolean isEmpty() {
@@ -78,11 +75,9 @@ final class ForwardLine {
     return false;
   }
 
+  /** With its own stream, a connection whose request the leader holds delays no other. */
   int streamOf(Request request) {
-    if (request.isReserved()) {
-      return request.stream;
-    }
-    return usesStreams ? (int) request.origin & Integer.MAX_VALUE : 0;
+    return request.isReserved() ? request.stream : (int) request.origin & Integer.MAX_VALUE;
   }
 
   /** Puts one that was sent behind all that were. */
@@ -145,7 +140,7 @@ final class ForwardLine {
       boolean precedesAll = all && last.read && last.request.isPipelined;
       long place =
           place(last.request.origin, precedesAll ? Request.ALL_KEYS : last.request.keyHash);
-      if (last.mayBeApplied()) {
+      if (last.mayBeApplied() || (last.answered && last.request.isStreamed)) {
         written.put(place, 1);
         written.put(place(last.request.origin, Request.ALL_KEYS), 1);
         if (last.request.keyHash == Request.ALL_KEYS) {

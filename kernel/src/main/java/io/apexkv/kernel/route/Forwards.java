@@ -42,7 +42,6 @@ public final class Forwards implements RequestRerouter {
   private final KeptFrames kept;
   private final long patienceNanos;
   private final int windowBytes;
-  private final boolean usesStreams;
 
   /** By group: a line for each that had a request to forward. */
   private final LongMap<ForwardLine> lines = new LongMap<>();
@@ -95,7 +94,6 @@ public final class Forwards implements RequestRerouter {
     patienceNanos = config.timing().patienceNanos();
     windowBytes = config.memory().chunkBytes() / 2;
     groupCount = config.groups();
-    usesStreams = config.placement().partitions() > 1;
   }
 
   /** Takes over a request: it is sent now, or waits for a leader. */
@@ -151,9 +149,13 @@ public final class Forwards implements RequestRerouter {
     return line(group).firstWaiting() != null || line(group).awaitsOldLeader;
   }
 
+  public boolean leads(long group) {
+    return groups.group(group).isLeader();
+  }
+
   /** The other node to which a group's requests would go now; 0 if there is none. */
   public int reachableLeader(long group) {
-    if (!life.isServing() || groups.group(group).isLeader()) {
+    if (!life.isServing() || leads(group)) {
       return 0;
     }
     ForwardLine line = line(group);
@@ -183,6 +185,7 @@ public final class Forwards implements RequestRerouter {
     boolean leadsNot = error == ErrorWord.NO_LEADER || error == ErrorWord.STOPPING;
     if (leadsNot
         || (forward.read
+            && !forward.request.isStreamed
             && error == ErrorWord.BUSY
             && !ErrorCause.KEY_BLOCKED.matches(ClientFrame.textOf(frame, offset, length)))) {
       forward.refused = true;
@@ -209,7 +212,7 @@ public final class Forwards implements RequestRerouter {
   private ForwardLine line(long group) {
     ForwardLine line = lines.get(group);
     if (line == null) {
-      line = new ForwardLine(group, usesStreams);
+      line = new ForwardLine(group);
       lines.put(group, line);
     }
     return line;
@@ -246,7 +249,9 @@ public final class Forwards implements RequestRerouter {
   public void flush(Retry here) {
     full = false;
     lacksLeader = false;
-    if (usesStreams && life.isServing() && clock.nowNanos() >= lookedNanos + patienceNanos / 16) {
+    if (groupCount > 1
+        && life.isServing()
+        && clock.nowNanos() >= lookedNanos + patienceNanos / 16) {
       noteLostLeaders();
     }
     for (int i = busy.first(); i >= 0; i = busy.next(i)) {
@@ -301,10 +306,14 @@ public final class Forwards implements RequestRerouter {
         deadline = Math.min(deadline, groups.group(line.group).oldLeaderAnswersUntilNanos());
       }
       if (first != null) {
-        deadline = Math.min(deadline, first.request.startedNanos + patienceNanos);
+        deadline = Math.min(deadline, deadlineNanos(first));
       }
     }
     return deadline;
+  }
+
+  private long deadlineNanos(ForwardedRequest forward) {
+    return admission.timeoutStartNanos(forward.request) + patienceNanos;
   }
 
   private boolean isServedHere(ForwardLine line) {
@@ -401,7 +410,7 @@ public final class Forwards implements RequestRerouter {
 
   private void expire(ForwardLine line) {
     ForwardedRequest first = line.first();
-    while (first != null && first.request.startedNanos + patienceNanos <= clock.nowNanos()) {
+    while (first != null && deadlineNanos(first) <= clock.nowNanos()) {
       line.removeFirst();
       line.hasTimedOut = true;
       outageNanos = clock.nowNanos() - patienceNanos / 2;

@@ -24,7 +24,7 @@ import java.util.ArrayDeque;
 
 /**
  * Queues requests at a group's leader, and later handles them in arrival order. They wait for one
- * of five things:
+ * of six things:
  *
  * <ul>
  *   <li><b>Log capacity</b> ({@link ProposalGate#holds}). A write waits, with all later requests of
@@ -33,6 +33,8 @@ import java.util.ArrayDeque;
  *   <li><b>Keys that a cross-partition transaction locks, or a read holds.</b> Other connections
  *       pass such a request: see {@link LockWaits}.
  *   <li><b>Keys that a pipeline has {@linkplain Reservations reserved}.</b> Likewise.
+ *   <li><b>Space for the answer</b> to a {@linkplain Request#isStreamed streamed} GET. Likewise,
+ *       but without a timeout: the origin sees whether its answers flow.
  *   <li><b>The end of a backup's pause.</b> Reserved requests and the steps of two-phase commit
  *       pass the paused writes, so that running transactions finish. A PREPARE fails on a locked
  *       key then, because a queue could outlast the pause.
@@ -144,9 +146,11 @@ public final class HeldRequests {
     return request.command == ClientCommand.TXN_STEP;
   }
 
-  /** Whether a request must wait for a key that a transaction locks, or a pipeline reserves. */
+  /** Whether a request must wait for a locked or reserved key, or for space for its answer. */
   boolean meetsLock(Request request, GroupService group, ByteBuffer frame, int offset, int length) {
-    if (!releasing && reservations.blocks(request, group.number(), isEmpty(group.number()))) {
+    if (!releasing
+        && (reservations.blocks(request, group.number(), isEmpty(group.number()))
+            || (needsPromise(request) && !tryPromise(request, group, frame, offset)))) {
       return true;
     }
     if (releasing || request.isCoordinated || (group.locks().isEmpty() && !isStep(request))) {
@@ -158,6 +162,23 @@ public final class HeldRequests {
     }
     KeySet keys = KeySet.ofFrame(frame, offset, length);
     return group.locks().isLocked(keys) || (line != null && line.lockWaits.isWanted(keys));
+  }
+
+  private static boolean needsPromise(Request request) {
+    return request.isStreamed && request.forwarded() && request.isGet() && !request.wantsLength;
+  }
+
+  private static boolean tryPromise(Request get, GroupService group, ByteBuffer frame, int offset) {
+    int key = offset + ClientFrame.HEADER_BYTES;
+    return group.reads().tryPromise(get, frame, key + Integer.BYTES, frame.getInt(key));
+  }
+
+  private boolean lacksAnswerSpace(GroupService group, ForwardedRequest held) {
+    if (!needsPromise(held.request) || !group.raft().isLeader()) {
+      return false;
+    }
+    kept.copy(held.frame, scratch, 0);
+    return !tryPromise(held.request, group, scratch, 0);
   }
 
   /** Whether a write must wait for a key that a cross-partition read holds. */
@@ -295,7 +316,8 @@ public final class HeldRequests {
     Request request = held.request;
     LockWaits lockWaits = line.lockWaits;
     if (((!isStep(request) || held.isLaterSlice) && lockWaits.hasLane(held.keyLane))
-        || (!isStep(request) && !request.isReserved() && isPaused(group, held))) {
+        || (!isStep(request) && !request.isReserved() && isPaused(group, held))
+        || lacksAnswerSpace(group, held)) {
       lockWaits.skip(held, held.keyLane);
     } else if (group.raft().isLeader() && reservations.blocks(request, group.number(), false)) {
       if (clock.nowNanos() - request.startedNanos < timeoutNanos(group, request)) {

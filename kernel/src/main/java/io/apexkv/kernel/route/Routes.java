@@ -88,10 +88,6 @@ public final class Routes {
         && held.isEmpty(group.number());
   }
 
-  public boolean hasReservations() {
-    return reservations.size() > 0;
-  }
-
   /** Whether a group has reservations, for which the caller then waits. */
   public boolean awaitsReservations(long group) {
     return reservations.delays(group);

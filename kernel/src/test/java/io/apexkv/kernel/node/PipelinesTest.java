@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.backup.LeaderPosition;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
@@ -294,37 +295,72 @@ final class PipelinesTest {
     }
   }
 
-  @Test
-  void aLibraryWaitsForAReservedKeyOfTheOnlyPartition() {
+  private MiniServer electOnePartition() {
     cluster = new MiniCluster(3, 1);
     cluster.electAll();
     cluster.run(4_000);
-    MiniServer leader = cluster.elect(1);
-    cluster.fate =
-        (_, _, frame) ->
-            PeerFrame.kind(frame, 0) == PeerFrame.FORWARD
-                    && Forward.stream(frame, PeerFrame.HEADER_BYTES) < 0
-                    && withheld.add(frame)
-                ? 0
-                : 1;
-    int origin = cluster.follower(1).node;
-    MiniClient writer = connect(origin);
-    get(writer, "a");
-    get(writer, "b");
-    put(writer, data, "new");
-    cluster.run(20);
-    assertEquals(3, leader.kernel.reservations());
+    return cluster.elect(1);
+  }
 
-    MiniClient library = new MiniClient(cluster, leader, 1);
-    library.get(data);
-    cluster.run(20);
-    assertFalse(library.hasAnswer());
-    cluster.healAll();
-    withheld.forEach(frame -> cluster.carry(origin, leader.node, frame));
-    assertEquals("new", library.text());
+  @Test
+  void withOnePartitionEachRequestTakesOneFrameEachWay() {
+    electOnePartition();
+    List<Integer> kinds = new ArrayList<>();
+    cluster.fate =
+        (_, _, frame) -> {
+          int kind = PeerFrame.kind(frame, 0);
+          if (kind == PeerFrame.FORWARD || kind == PeerFrame.FORWARD_ANSWER) {
+            kinds.add(kind);
+          }
+          return 1;
+        };
+    MiniClient client = connect(cluster.follower(1).node);
+    get(client, data);
+    get(client, flag);
+    put(client, data, "new");
+    get(client, data);
     assertEquals(
-        List.of("NOT_FOUND", "NOT_FOUND", "OK"),
-        List.of(writer.text(), writer.text(), writer.text()));
+        List.of("NOT_FOUND", "NOT_FOUND", "OK", "new"),
+        List.of(client.text(), client.text(), client.text(), client.text()));
+    assertEquals(8, kinds.size());
+    assertEquals(4, kinds.indexOf(PeerFrame.FORWARD_ANSWER));
+  }
+
+  @Test
+  void streamedReadsMayTakeLongWhileTheirAnswersFlowAndDelayNoOtherClient() {
+    String large = "v".repeat(8_000);
+    connect(electOnePartition().node).write(data, large);
+    int origin = cluster.follower(1).node;
+    cluster.delayMillis = 20;
+    MiniClient reader = connect(origin);
+    long began = cluster.now;
+    for (int i = 0; i < 400; i++) {
+      get(reader, data);
+    }
+    connect(origin).write(flag, "set");
+    assertTrue(cluster.now - began < 500 * MiniCluster.MILLI);
+    for (int i = 0; i < 400; i++) {
+      assertEquals("", reader.text().replace(large, ""), "answer " + i);
+    }
+    assertTrue(cluster.now - began > Timing.LATE_ANSWER_NANOS, "the reads were slow");
+  }
+
+  @Test
+  void streamedRequestsSurviveALeadershipTransfer() {
+    MiniServer leader = electOnePartition();
+    int origin = cluster.follower(1).node;
+    MiniClient client = connect(origin);
+    connect(leader.node)
+        .send(ClientCommand.TRANSFER_LEADER, new Payload().u64(1).u64(6 - origin - leader.node));
+    for (int i = 0; i < 20; i++) {
+      put(client, data, "v" + i);
+      get(client, data);
+      cluster.step();
+    }
+    for (int i = 0; i < 20; i++) {
+      assertEquals(List.of("OK", "v" + i), List.of(client.text(), client.text()));
+    }
+    assertEquals(6 - origin - leader.node, cluster.elect(1).node);
   }
 
   @Test

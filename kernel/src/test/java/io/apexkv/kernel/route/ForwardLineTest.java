@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** What may be sent again when a leader is lost. */
 final class ForwardLineTest {
 
-  private final ForwardLine line = new ForwardLine(1, /* usesStreams= */ false);
+  private final ForwardLine line = new ForwardLine(1);
   private final LongMap<ForwardedRequest> underWay = new LongMap<>();
   private final ArrayDeque<ForwardedRequest> lost = new ArrayDeque<>();
   private int count;
@@ -91,6 +91,16 @@ final class ForwardLineTest {
     write(1, 1).answered = true;
     line.recall(true, 0, underWay, lost);
     assertEquals(List.of(1, 2), sequences(lost));
+  }
+
+  @Test
+  void aStreamedReadIsLostIfALaterOneIsAnswered() {
+    List<ForwardedRequest> reads = List.of(read(1, 1), read(1, 2), read(1, 3));
+    reads.forEach(each -> each.request.isStreamed = each.request.isPipelined = true);
+    reads.get(1).answered = true;
+    line.recall(true, 0, underWay, lost);
+    assertEquals(List.of(1, 2), sequences(lost));
+    assertEquals(List.of(3), waiting());
   }
 
   @Test
