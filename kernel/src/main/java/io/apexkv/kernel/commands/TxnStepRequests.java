@@ -23,6 +23,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.TxnDecision;
@@ -137,6 +138,10 @@ public final class TxnStepRequests implements CommandHandler {
     Engine engine = group.state().engine();
     int maxBytes = TxnRecords.maxBytes(maxValueBytes, maps.allows(FeatureGate.SLICES));
     if (part.intentBytes() > maxBytes) {
+      if (ErrorCause.MAP_LOADING.message().equals(maps.refusal(FeatureGate.SLICES))) {
+        answers.error(request, ErrorCause.MAP_LOADING.message()); // the limit may have risen
+        return false;
+      }
       answers.error(
           request,
           "TOO_LARGE: a cross-partition transaction has at most "

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.PeerFrame;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +102,42 @@ final class RollingUpgradeTest {
     cluster.await(() -> cluster.server(3).kernel.map().level() == NEXT, "the rise");
     assertEquals(THIS, lagging.kernel.map().level());
     assertEquals(ErrorCause.MAP_LOADING.message(), countAll(lagging.node));
+  }
+
+  @Test
+  void aParticipantThatHasMissedTheRiseDoesNotReportTheOldLimit() {
+    cluster = released(3, 3);
+    MiniServer lagging = upgradeTwo();
+    MiniOperator operator = new MiniOperator(cluster);
+    assertEquals("OK", operator.ask(1, new MapChange.EnableCrossPartitionTransactions()));
+    cluster.run(100);
+    cluster.fate =
+        (_, receiver, frame) ->
+            receiver == lagging.node
+                    && PeerFrame.group(frame, 0) == 0
+                    && PeerFrame.kind(frame, 0) == PeerFrame.APPEND
+                ? 0
+                : 1;
+    start(3, NEXT);
+    MiniServer informed = cluster.server(3 - lagging.node);
+    cluster.await(() -> informed.kernel.map().level() == NEXT, "the rise");
+    assertEquals(THIS, lagging.kernel.map().level());
+
+    String longest = "v".repeat(lagging.config.limits().maxValueBytes());
+    String text = "PUT " + keyLedBy(informed) + " v; PUT " + keyLedBy(lagging) + " " + longest;
+    String answer = MiniTransaction.run(operator.client(informed.node), text);
+    assertTrue(answer.startsWith("BUSY"), answer);
+  }
+
+  private String keyLedBy(MiniServer server) {
+    IntSupplier group =
+        () ->
+            IntStream.rangeClosed(1, 3)
+                .filter(each -> cluster.leader(each) == server)
+                .findAny()
+                .orElse(0);
+    cluster.await(() -> group.getAsInt() > 0, "a group for node " + server.node);
+    return cluster.keyOf(group.getAsInt(), "key");
   }
 
   @Test
