@@ -18,6 +18,7 @@ from cluster import Cluster
 TIMEOUT = 2.5  # seconds that a client's request may take
 PATIENCE = 20  # seconds that an outcome, or a step that awaits something, may take
 AT_ONCE = 3  # dialogues; most of their time is waiting
+LARGE = "x" * 5000
 RELATIONS = {"==": operator.eq, ">=": operator.ge, "<=": operator.le}
 
 
@@ -119,7 +120,7 @@ async def main(driver):
     only, driver = (driver[1], driver[2:]) if driver[:1] == ["--only"] and driver[1:] else ("", driver)
     if not driver:
         sys.exit(__doc__)
-    dialogues = json.loads(pathlib.Path(__file__).with_name("dialogues.json").read_text())
+    dialogues = json.loads(pathlib.Path(__file__).with_name("dialogues.json").read_text().replace("$LARGE", LARGE))
     dialogues = [dialogue for dialogue in dialogues if only in dialogue["name"]]
     if not dialogues:
         sys.exit("no dialogue has '%s' in its name; see dialogues.json" % only)

@@ -21,6 +21,7 @@ type call struct {
 
 	// A renewal of a lease or lock may be applied twice. So it has no session, and it does not count as pending.
 	isRenewal bool
+	isHedge   bool // a copy of a late renewal, which is sent on a new connection
 
 	// Where it goes: to the group of a key, to one group, to one address, to the node for a key of a quorum keyspace,
 	// or else to any node.
@@ -40,6 +41,7 @@ type call struct {
 	redirects   int    // since the last pause
 	trouble     string // what went wrong last
 	isAnswered  bool
+	answerBytes int
 
 	// inDoubt: a sending of this write ended without saying whether it was applied. This never goes back, because a
 	// refusal of a later sending says nothing about an earlier one. Such a write keeps its group, session and number.
@@ -160,7 +162,7 @@ func (c *cluster) try(ctx context.Context, k *call) (step, error) {
 		return c.startOver(k, "SESSION_EXPIRED: "+n.address+" is of another cluster now")
 	}
 	if k.isRenewal {
-		n = c.bypass(ctx, k.node, n)
+		n = c.bypass(ctx, k, n)
 	}
 	if ctx.Err() != nil || c.life.Err() != nil || k.isOutdated() {
 		return retryNow, nil // to send it now would only make its outcome unknown
@@ -231,6 +233,7 @@ func (c *cluster) send(ctx context.Context, k *call, n *connection) (a *answer, 
 
 func (c *cluster) answered(k *call, a *answer) (next step, fits bool, err error) {
 	if a.code != ansError && a.code != ansRedirect {
+		k.answerBytes = len(a.data)
 		if k.isAnswered = k.decode(a); k.isAnswered {
 			c.answeredBy(k, a.sender)
 		}

@@ -18,6 +18,8 @@ const (
 	minBytesPerSecond = 64 << 10               // slower watch frames do not keep an unanswered request's connection open
 )
 
+const unanswered = "it has not answered yet"
+
 // A connection is one socket to a node. One goroutine writes it and another reads it, so no sender ever waits.
 //
 // It fails if it leaves a request unanswered for too long. So every sending ends: with an answer, or with the connection.
@@ -29,7 +31,9 @@ type connection struct {
 	end     context.CancelFunc
 	filled  signal // there are unsent bytes
 
-	bypass *connection // see cluster.bypass; guarded by the cluster's mutex
+	// See cluster.bypass. The cluster's mutex guards these.
+	bypass, spare *connection
+	hedges        int // that use this spare
 
 	mu        sync.Mutex
 	err       error // why its life has ended
@@ -92,9 +96,10 @@ func (n *connection) write(socket net.Conn, login fields) error {
 }
 
 func (n *connection) read(socket net.Conn) error {
-	in := bufio.NewReaderSize(socket, 64<<10)
+	source := &progressReader{socket: socket, connection: n}
+	in := bufio.NewReaderSize(source, 64<<10)
 	for {
-		a, err := readAnswer(in)
+		a, err := source.next(in)
 		if err == io.EOF {
 			return errors.New("it closed the connection")
 		} else if err != nil {
@@ -102,9 +107,44 @@ func (n *connection) read(socket net.Conn) error {
 		} else if a.code == ansError && a.sequence == 0 { // why the node closes the connection
 			return errors.New(a.str())
 		}
-		if e := n.exchangeOf(a); e != nil {
+		if a.code == ansProgress {
+			n.progressed()
+		} else if e := n.exchangeOf(a); e != nil {
 			e.receive(a)
 		}
+	}
+}
+
+// A progressReader tells its connection when a read has ended inside a frame.
+type progressReader struct {
+	socket     net.Conn
+	connection *connection
+	isInFrame  bool
+}
+
+func (r *progressReader) Read(into []byte) (int, error) {
+	if r.isInFrame {
+		r.connection.progressed()
+	}
+	return r.socket.Read(into)
+}
+
+// next reads an answer through a buffer of this reader.
+func (r *progressReader) next(in *bufio.Reader) (*answer, error) {
+	r.isInFrame = false
+	if _, err := in.Peek(1); err != nil {
+		return nil, err
+	}
+	r.isInFrame = true
+	return readAnswer(in)
+}
+
+// progressed notes that a frame is on its way. The oldest request may wait for it, so its patience begins now.
+func (n *connection) progressed() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if oldest := n.awaited.Front(); oldest != nil && !isClosed(oldest.Value.(*exchange).ended) {
+		n.timeOldest()
 	}
 }
 
@@ -183,6 +223,9 @@ func (n *connection) send(cmd command, flags byte, payload fields, e *exchange) 
 	e.place, e.isWatch, e.sentAt = n.awaited.PushBack(e), cmd == cmdWatch, time.Now()
 	if n.awaited.Len() == 1 {
 		n.timeOldest()
+	}
+	if len(payload) > longRequestBytes {
+		flags |= flagProgress
 	}
 	n.unsent = n.unsent.frame(cmd, flags, n.sequence, payload)
 	n.filled.raise()
@@ -263,8 +306,11 @@ func (n *connection) misfit(a *answer) {
 func (n *connection) trouble() string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.err == nil {
-		return n.address + ": it has not answered yet"
+	switch {
+	case n.err != nil:
+		return n.address + ": " + n.err.Error()
+	case isClosed(n.ready):
+		return n.address + ": " + unanswered
 	}
-	return n.address + ": " + n.err.Error()
+	return n.address + ": it is not connected yet"
 }

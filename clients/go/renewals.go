@@ -79,7 +79,7 @@ func (r *renewals) renew(life context.Context, lastSentAt time.Time) (sentAt tim
 	}
 	for {
 		sentAt = time.Now()
-		result, err := r.client.first(ctx, r.renewal)
+		result, err := r.hedged(ctx)
 		if result.Found {
 			offer(r.results, result)
 			return sentAt, true
@@ -88,6 +88,26 @@ func (r *renewals) renew(life context.Context, lastSentAt time.Time) (sentAt tim
 			return sentAt, false
 		}
 	}
+}
+
+// hedged sends a renewal. A connection may hang for longer than the thing lives, so a late one is also sent on a new one.
+func (r *renewals) hedged(ctx context.Context) (OperationResult, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	type outcome struct {
+		result OperationResult
+		err    error
+	}
+	outcomes := make(chan outcome, 2)
+	send := func(t Transaction, isHedge bool) {
+		t.isHedge = isHedge
+		result, err := r.client.first(ctx, &t)
+		outcomes <- outcome{result, err}
+	}
+	go send(*r.renewal, false)
+	defer time.AfterFunc(r.timeToLive/6, func() { send(*r.renewal, true) }).Stop()
+	first := <-outcomes
+	return first.result, first.err
 }
 
 // release stops the renewals, and sends the request that ends the thing. If that fails, it is sent again in the

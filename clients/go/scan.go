@@ -3,6 +3,7 @@ package apexkv
 import (
 	"container/heap"
 	"context"
+	"strings"
 	"sync"
 )
 
@@ -202,7 +203,13 @@ func (s *Scanner) fill() error {
 			}(i)
 		}
 		pages.Wait()
-		for _, each := range asked {
+		mayRetry := len(asked) > 1
+		for i, each := range asked {
+			// A page that timed out in flight may have queued behind the others, so it is asked alone.
+			if mayRetry && errs[i] != nil && s.ctx.Err() == nil && strings.Contains(errs[i].Error(), unanswered) {
+				errs[i] = s.readPage(each)
+			}
+			mayRetry = mayRetry && errs[i] == nil
 			s.enqueue(each)
 		}
 		if err := firstError(errs...); err != nil {

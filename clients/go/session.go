@@ -9,6 +9,9 @@ const (
 	sessionWindow = 1024 // writes of one group that may be unanswered at a time
 	minLimit      = 64   // the smallest congestion window
 	sessionBytes  = 33   // what COMMAND puts before an operation
+
+	shortResultsBytes = 2048        // the quota of cached results has space for this much in every session
+	pinningTime       = time.Second // a session that pins longer results is closed if no write follows
 )
 
 // A session numbers the writes of one group. A write keeps its number however often it is sent, and the group remembers
@@ -23,6 +26,9 @@ type session struct {
 	next       uint64
 	settled    map[uint64]bool // numbers above lowest whose answers are not awaited either
 	room       signal
+
+	cachedBytes int         // at least those of the received results that the group still caches
+	pinning     *time.Timer // nil until it first pins results
 }
 
 func (s *session) decode(a *answer) bool {
@@ -39,6 +45,9 @@ func (s *session) decode(a *answer) bool {
 func (s *session) isStale() bool {
 	return s.lowest == s.next && time.Since(s.usedAt) >= s.timeToLive/2
 }
+
+// pinsResults says whether the group caches long results that no pending write will confirm.
+func (s *session) pinsResults() bool { return s.lowest == s.next && s.cachedBytes > shortResultsBytes }
 
 // adaptLimit keeps slow writes from being replaced. So a backlog waits in the client, and not in the socket ahead of
 // renewals.
@@ -101,6 +110,9 @@ func (c *cluster) number(k *call, s *session) bool {
 	if s.next-s.lowest >= s.limit {
 		return false
 	}
+	if s.lowest == s.next {
+		s.cachedBytes = 0 // it confirms all earlier results
+	}
 	k.session, k.number, k.numberedAt = s, s.next, time.Now()
 	s.next++
 	return true
@@ -132,6 +144,32 @@ func (c *cluster) settle(k *call) {
 	s.adaptLimit(k.inDoubt || time.Since(k.numberedAt) > c.attemptTimeout/2)
 	k.session = nil
 	s.room.raise()
+	if s.cachedBytes += k.answerBytes; !s.pinsResults() {
+		return
+	}
+	if g := k.group; s.pinning == nil {
+		s.pinning = time.AfterFunc(pinningTime, func() { c.closeIfPinning(g, s) })
+	} else {
+		s.pinning.Reset(pinningTime)
+	}
+}
+
+func (c *cluster) closeIfPinning(g *group, s *session) {
+	if !g.writers.enter(c.life) { // a write that is inside may have chosen the session already
+		return
+	}
+	c.mu.Lock()
+	isPinning := g.session == s && s.pinsResults()
+	if isPinning {
+		g.session = nil
+	}
+	c.mu.Unlock()
+	g.writers.leave()
+	if isPinning {
+		decode := func(a *answer) bool { return a.code == ansOK && a.isDone() }
+		closing := &call{command: cmdCloseSession, payload: fields{}.u64(g.number).u64(s.id), group: g, decode: decode}
+		_ = c.do(c.life, closing) // if it fails, the session expires by itself
+	}
 }
 
 // sessionExpired makes the next write open a new session. Other writes under the old one will hear the same.

@@ -45,7 +45,7 @@ func (c *Client) Transact(ctx context.Context, t *Transaction) (TransactionResul
 		return TransactionResult{}, invalid("a transaction has 1 to 64 comparisons and operations, not %d", len(clauses))
 	}
 
-	k := &call{command: cmdTransact, key: clauses[0].key, isRenewal: t.isRenewal}
+	k := &call{command: cmdTransact, key: clauses[0].key, isRenewal: t.isRenewal, isHedge: t.isHedge}
 	for _, f := range c.fences {
 		k.eras = append(k.eras, f.era)
 	}

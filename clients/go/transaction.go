@@ -30,7 +30,7 @@ type Transaction struct {
 	err     error   // the first invalid argument
 	era     *era    // of one that a lock or lease has made
 
-	isRenewal bool // see call.isRenewal
+	isRenewal, isHedge bool // see call
 }
 
 type clause struct {

@@ -15,8 +15,11 @@ const (
 	maxValueBytes   = 1 << 20
 	maxPayloadBytes = 2 << 20
 
-	flagFurther = 1 // of an answer: its request has had an answer before
-	flagDirect  = 2 // redirect me rather than forward my request, and answer in any order
+	longRequestBytes = 4096 // a longer request has flagProgress
+
+	flagProgress = 1 // send ansProgress while my request arrives
+	flagFurther  = 1 // of an answer: its request has had an answer before
+	flagDirect   = 2 // redirect me rather than forward my request, and answer in any order
 )
 
 type command byte
@@ -61,6 +64,7 @@ const (
 	ansDescription = 0x30
 	ansSession     = 0x31
 	ansIndex       = 0x32
+	ansProgress    = 0x3E
 )
 
 var errNoFrame = errors.New("it sent bytes that are not a frame of this protocol")

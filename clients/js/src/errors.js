@@ -26,6 +26,7 @@ class HistoryGoneError extends ApexError {
 }
 
 const CLOSED = 'CLOSED: this client was closed';
+const UNANSWERED = 'TIMEOUT: no answer came in time';
 const ABORTED = 'ABORTED: the signal was aborted';
 
 function wordOf(message) {
@@ -39,6 +40,7 @@ module.exports = {
   UnknownOutcomeError,
   HistoryGoneError,
   CLOSED,
+  UNANSWERED,
   ABORTED,
   wordOf,
 };

@@ -4,7 +4,7 @@ const check = require('./checks');
 const { now, Timer, onAbort, sleep } = require('./core/time');
 const { closeOnDispose } = require('./dispose');
 const { FencedError } = require('./errors');
-const { asRenewal, within } = require('./transaction');
+const { HEDGE, asRenewal, within } = require('./transaction');
 
 const LEAST_MILLIS = 100; // a shorter time to live would not outlast an election
 const MOST_MILLIS = 86_400_000;
@@ -124,13 +124,22 @@ class Renewals {
   /** The result of a renewal, or null if it failed. */
   async #renew(renewal) {
     try {
-      const [result] = (await this.#client.transact(renewal)).results;
+      const [result] = (await this.#hedged(renewal)).results;
       if (result.found) return result;
       this.#lose('the cluster says that it has ended');
     } catch (error) {
       if (error instanceof FencedError) this.#lose('the cluster says that it has ended');
     }
     return null;
+  }
+
+  /** A connection may hang for longer than the thing lives. So a late renewal is also sent on a new one. */
+  #hedged(renewal) {
+    const late = new Timer();
+    return new Promise((resolve, reject) => {
+      this.#client.transact(renewal).then(resolve, reject);
+      late.set(now() + this.#timeToLiveMillis / 6, () => this.#client.transact(renewal[HEDGE]()).then(resolve, reject));
+    }).finally(() => late.cancel());
   }
 
   #confirmed(sentAt) {

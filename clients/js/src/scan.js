@@ -5,6 +5,7 @@
 const check = require('./checks');
 const { Item } = require('./core/requests');
 const { EMPTY, Command, Answer, u8, u32, u64, string } = require('./core/wire');
+const { UNANSWERED } = require('./errors');
 
 const Option = { BACKWARDS: 1, VALUES: 2 };
 const MOST_PAGE_KEYS = 512;
@@ -91,8 +92,20 @@ async function* mergedScan(scan, groups, askForPage) {
     enqueue({ group: cursor.group, items, next, pageKeys: Math.min(2 * limit, MOST_PAGE_KEYS) });
   }
 
+  /** A page that timed out in flight may have queued behind the others, so it is asked alone. */
+  async function fillAll(cursors) {
+    const late = [];
+    const fillOrDefer = (cursor) =>
+      fill(cursor).catch((error) => {
+        if (cursors.length === 1 || error.message !== UNANSWERED) throw error;
+        late.push(cursor);
+      });
+    await Promise.all(cursors.map(fillOrDefer));
+    for (const cursor of late) await fill(cursor);
+  }
+
   for (; keysLeft > 0; keysLeft--) {
-    while (empty.length > 0) await Promise.all(empty.splice(0, PAGES_AT_ONCE).map(fill));
+    while (empty.length > 0) await fillAll(empty.splice(0, PAGES_AT_ONCE));
     const cursor = ready.shift();
     if (cursor === undefined) return;
     yield cursor.items.shift();

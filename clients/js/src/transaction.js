@@ -60,6 +60,10 @@ function within(era, transaction) {
 }
 
 const renewals = new WeakSet();
+const hedges = new WeakSet();
+
+/** Names the method that copies a late renewal, to be sent on a new connection. Users do not have it. */
+const HEDGE = Symbol('hedge');
 
 /** Marks the renewal of a lease or lock, and returns it. It may be applied twice, so it is sent without a session. */
 function asRenewal(transaction) {
@@ -168,7 +172,17 @@ class Transaction {
   }
 
   fenced(lock, token) {
-    const copy = new Transaction().whileHolding(lock, token);
+    return this.#copyInto(new Transaction().whileHolding(lock, token));
+  }
+
+  [HEDGE]() {
+    const hedge = this.#copyInto(new Transaction());
+    hedges.add(hedge);
+    return hedge;
+  }
+
+  #copyInto(copy) {
+    if (hedges.has(this)) hedges.add(copy);
     for (const clause of this.#clauses) copy.#push(clause);
     copy.#section = this.#section;
     return within(eras.get(this), renewals.has(this) ? asRenewal(copy) : copy);
@@ -219,7 +233,8 @@ function transactionRequest(transaction) {
   const isWrite = !isRenewal && clauses.some(({ kind }) => kind > Kind.GET && kind !== Kind.TTL);
   const sections = clauses.map(({ section }) => section);
   const answers = { [Answer.RESULTS]: (payload) => readResults(payload, sections) };
-  return onKey(Command.TXN, clauses[0].key, fields, answers, { isWrite, isRenewal, era: eras.get(transaction) });
+  const traits = { isWrite, isRenewal, isHedge: hedges.has(transaction), era: eras.get(transaction) };
+  return onKey(Command.TXN, clauses[0].key, fields, answers, traits);
 }
 
 function readResults(payload, sections) {
@@ -243,4 +258,4 @@ function readResult(payload) {
   throw new MalformedFrame(`it gave an operation a result of the unknown kind ${kind}`);
 }
 
-module.exports = { Transaction, transactionRequest, asRenewal, within };
+module.exports = { HEDGE, Transaction, transactionRequest, asRenewal, within };

@@ -4,7 +4,7 @@ use crate::core::{Event, ATTEMPT_TIMEOUT};
 use crate::login::{Access, BEYOND_LOOPBACK};
 use crate::wire::{self, Answer};
 use crate::Tls;
-use std::io::{self, BufReader, Read, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream, ToSocketAddrs};
 use std::sync::mpsc::{channel, Receiver, Sender};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -87,16 +87,42 @@ fn serve(connection: u64, address: &str, name: &HostName, access: Access, events
         write(output, &unsent);
         let _ = socket.shutdown(Shutdown::Both);
     });
-    let mut input = BufReader::with_capacity(1 << 16, input);
+    let mut input = BufReader::with_capacity(1 << 16, ProgressReader { input, connection, events, is_in_frame: false });
     let mut event = Event::Connected(connection, Outlet { frames, writer });
     while events.send(event).is_ok() {
+        input.get_mut().is_in_frame = false;
+        input.fill_buf()?;
+        input.get_mut().is_in_frame = true;
         let answer = Answer::read(&mut input)?;
         event = match (answer.sequence == 0).then(|| answer.text(wire::ERROR)).flatten() {
             Some(why_it_closes) => return Err(io::Error::new(io::ErrorKind::ConnectionRefused, why_it_closes)),
+            None if answer.code == wire::PROGRESS => Event::Progressed(connection),
             None => Event::Received(connection, answer),
         };
     }
     Ok(())
+}
+
+/// Tells the core when a read has ended inside a frame.
+struct ProgressReader<'a> {
+    input: Box<dyn Read>,
+    connection: u64,
+    events: &'a Sender<Event>,
+    is_in_frame: bool,
+}
+
+impl Read for ProgressReader<'_> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        if self.is_in_frame {
+            let _ = self.events.send(Event::Progressed(self.connection));
+        }
+        loop {
+            match self.input.read(into) {
+                Err(e) if e.kind() == io::ErrorKind::Interrupted => {} // `fill_buf` would not try again
+                result => return result,
+            }
+        }
+    }
 }
 
 /// What the reader and the writer use.

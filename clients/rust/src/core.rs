@@ -60,6 +60,8 @@ pub enum Event {
     Unwatch(u64),
     Connected(u64, Outlet),
     Received(u64, Answer),
+    /// A frame is on its way, in either direction.
+    Progressed(u64),
     Disconnected(u64, String),
     Close,
 }
@@ -123,6 +125,7 @@ impl Core {
                 Ok(Event::Unwatch(watch)) => core.forget_watch(watch),
                 Ok(Event::Connected(connection, outlet)) => core.connected(connection, outlet),
                 Ok(Event::Received(connection, answer)) => core.received(connection, &answer),
+                Ok(Event::Progressed(connection)) => core.progressed(connection),
                 Ok(Event::Disconnected(connection, why)) => core.disconnected(connection, &why),
                 Ok(Event::Close) => return core.say_farewell(),
                 Err(_) => {} // a timer is due
@@ -139,6 +142,7 @@ impl Core {
                 Timer::Silence(link) => self.check_silence(link),
                 Timer::Stream(stream) => self.visit_next_node(stream),
                 Timer::LagCheck(group) => self.check_lag(group),
+                Timer::Pinning(group) => self.close_if_pinning(group),
                 Timer::Grace => self.wait_no_longer(),
                 Timer::Refresh => self.refresh(),
             }

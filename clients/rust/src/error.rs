@@ -60,6 +60,7 @@ impl std::error::Error for Error {}
 pub type Result<T> = std::result::Result<T, Error>;
 
 pub(crate) const CLOSED: &str = "CLOSED: this client was closed";
+pub(crate) const UNANSWERED: &str = "TIMEOUT: no answer came in time";
 
 pub(crate) fn word_of(message: &str) -> &str {
     message.split(':').next().unwrap_or_default()

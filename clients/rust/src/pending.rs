@@ -10,6 +10,7 @@ use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
+use std::time::Duration;
 
 /// A request that is under way. Get its result with [`wait`](Pending::wait), or with `.await` in any async runtime.
 ///
@@ -26,10 +27,15 @@ impl<T> Pending<T> {
     /// Blocks until the request has ended. That takes at most the client's timeout.
     pub fn wait(self) -> Result<T> {
         loop {
-            if let Some(result) = self.0.wait(after(HUNDRED_YEARS), |slot| slot.result.is_some()).result.take() {
+            if let Some(result) = self.wait_for(HUNDRED_YEARS) {
                 return result;
             }
         }
+    }
+
+    /// Takes the result, if it comes within a time.
+    pub(crate) fn wait_for(&self, time: Duration) -> Option<Result<T>> {
+        self.0.wait(after(time), |slot| slot.result.is_some()).result.take()
     }
 }
 
@@ -59,6 +65,15 @@ pub trait Reply: Send {
     fn answer(&mut self, answer: &Answer) -> Option<()>;
 
     fn fail(&mut self, error: Error);
+}
+
+/// For a request whose result nobody needs.
+impl Reply for () {
+    fn answer(&mut self, _: &Answer) -> Option<()> {
+        Some(())
+    }
+
+    fn fail(&mut self, _: Error) {}
 }
 
 /// Both ends for one request. `decode` returns None for an answer that does not fit.

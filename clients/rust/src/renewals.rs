@@ -6,7 +6,7 @@
 use crate::era::Mortal;
 use crate::error::require;
 use crate::monitor::{after, Monitor};
-use crate::{ApexClient, Error, Result, Transaction};
+use crate::{ApexClient, Error, Result, Transaction, TransactionResult};
 use std::fmt;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -138,13 +138,28 @@ impl Shared {
         let mut due = asked_at + time_to_live / 3;
         while !is_over(&self.state.wait(due, is_over)) {
             let sent_at = Instant::now();
-            match self.client.first_result(&self.terms.renewal) {
-                Ok(renewed) if renewed.found => {
+            match self.hedged() {
+                Ok(renewed) if renewed.results[0].found => {
                     due = sent_at + time_to_live / 3;
                     self.move_loss_to(self.terms.lost_at(sent_at));
                 }
                 Ok(_) | Err(Error::Fenced(_)) => self.move_loss_to(sent_at),
                 Err(_) => due = after(time_to_live / 20),
+            }
+        }
+    }
+
+    /// A connection may hang for longer than the thing lives. So a late renewal is also sent on a new one.
+    fn hedged(&self) -> Result<TransactionResult> {
+        let Terms { renewal, time_to_live, .. } = &self.terms;
+        let first = self.client.begin_transact(renewal)?;
+        if let Some(result) = first.wait_for(*time_to_live / 6) {
+            return result;
+        }
+        let hedge = self.client.begin_transact(&renewal.hedge())?;
+        loop {
+            if let Some(result) = first.wait_for(Duration::ZERO).or_else(|| hedge.wait_for(*time_to_live / 100)) {
+                return result;
             }
         }
     }

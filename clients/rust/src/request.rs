@@ -53,6 +53,8 @@ pub struct Request {
     pub is_write: bool,
     /// Of a lease or lock. The limits of pending requests do not apply.
     pub is_renewal: bool,
+    /// A copy of a late renewal, which is sent on a new connection.
+    pub is_hedge: bool,
     pub read_from: ReadFrom,
     /// Of the oldest token or lease id that it carries.
     pub era: Option<u64>,
@@ -61,8 +63,8 @@ pub struct Request {
 impl Request {
     /// A request that changes no key.
     pub fn new(command: Command, target: Target, payload: Payload) -> Request {
-        let payload = payload.0;
-        Request { command, target, payload, is_write: false, is_renewal: false, read_from: ReadFrom::Leader, era: None }
+        let (payload, read_from) = (payload.0, ReadFrom::Leader);
+        Request { command, target, payload, is_write: false, is_renewal: false, is_hedge: false, read_from, era: None }
     }
 
     /// A request whose payload begins with this key.

@@ -2,10 +2,10 @@
 
 mod ranges;
 
-use crate::error::require;
+use crate::error::{require, UNANSWERED};
 use crate::request::{check_bound, check_positive, Request, Target};
 use crate::wire::{self, Command, Fields, Payload};
-use crate::{ApexClient, Item, Pending, QuorumKeyspace, Result};
+use crate::{ApexClient, Error, Item, Pending, QuorumKeyspace, Result};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -242,8 +242,13 @@ impl MergedScan {
     fn read_pages(&mut self) -> Result<()> {
         while !self.empty.is_empty() {
             let asked: Vec<_> = self.empty.iter().take(PAGES_AT_ONCE).map(|cursor| self.ask(cursor)).collect();
+            let is_alone = asked.len() == 1;
             for pending in asked {
-                let page = pending?.wait()?;
+                let page = match pending?.wait() {
+                    // It may have queued behind the others, so it is asked alone.
+                    Err(Error::Failed(why)) if !is_alone && why == UNANSWERED => self.ask(&self.empty[0])?.wait()?,
+                    result => result?,
+                };
                 let mut cursor = self.empty.pop_front().expect("the cursor that has asked");
                 cursor.rest = cursor.rest.and_then(|scan| scan.after(&page));
                 cursor.items = page.items.into();

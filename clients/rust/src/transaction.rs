@@ -37,6 +37,7 @@ pub struct Transaction {
     /// Of one that a lock or lease has made.
     era: Option<u64>,
     is_renewal: bool,
+    is_hedge: bool,
 }
 
 impl Transaction {
@@ -200,6 +201,11 @@ impl Transaction {
         Transaction { is_renewal: true, ..self }
     }
 
+    /// A copy of a late renewal, which is sent on a new connection.
+    pub(crate) fn hedge(&self) -> Transaction {
+        Transaction { is_hedge: true, ..self.clone() }
+    }
+
     fn checked(&self) -> Result<&[Clause]> {
         self.problem.clone().map_or(Ok(&self.clauses), Err)
     }
@@ -242,6 +248,7 @@ impl ApexClient {
         let mut request = clauses::request(&clauses)?;
         request.era = self.fence_era.into_iter().chain(transaction.era).min();
         request.is_renewal = transaction.is_renewal;
+        request.is_hedge = transaction.is_hedge;
         request.is_write &= !transaction.is_renewal;
         Ok(self.ask(request, move |answer| Some(shape.decode(answer)?.map(part))))
     }

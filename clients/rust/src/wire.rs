@@ -10,6 +10,9 @@ pub const MAX_VALUE_BYTES: usize = 1 << 20;
 
 /// Of an answer: its request has had its first answer.
 const FLAG_FURTHER: u8 = 1;
+/// Send PROGRESS while my request arrives. Requests over [`LONG_REQUEST_BYTES`] ask for it.
+const FLAG_PROGRESS: u8 = 1;
+const LONG_REQUEST_BYTES: usize = 4096;
 /// Redirect me rather than forward my request, and answer in any order.
 pub const FLAG_DIRECT: u8 = 2;
 pub const FLAG_REPLICA: u8 = 4;
@@ -56,6 +59,7 @@ pub const STAMPED: u8 = 0x1D;
 pub const DESCRIPTION: u8 = 0x30;
 pub const SESSION: u8 = 0x31;
 pub const INDEX: u8 = 0x32;
+pub const PROGRESS: u8 = 0x3E;
 
 /// One frame from a node.
 #[derive(Debug)]
@@ -112,6 +116,7 @@ impl Answer {
 
 pub fn frame(command: Command, flags: u8, sequence: u32, payload: &[&[u8]]) -> Vec<u8> {
     let bytes: usize = payload.iter().map(|part| part.len()).sum();
+    let flags = if bytes > LONG_REQUEST_BYTES { flags | FLAG_PROGRESS } else { flags };
     let header = Payload(Vec::with_capacity(HEADER_BYTES + bytes));
     let mut frame = header.u32(MAGIC).u8(command as u8).u8(flags).u8(0).u8(0).u32(bytes as u32).u32(sequence).0;
     payload.iter().for_each(|part| frame.extend_from_slice(part));

@@ -29,23 +29,26 @@ class Answers {
   }
 
   /** Throws MalformedFrame before it acts, if the answer does not fit the call. */
-  handle(call, { code, sender, payload }) {
+  handle(call, { code, sender, payload, payloadBytes }) {
     const isText = code === Answer.ERROR || code === Answer.REDIRECT;
     const read = isText ? () => payload.text() : call.request.answers[code];
     const content = read?.(payload);
     if (read === undefined || payload.remaining > 0) throw misfit(code);
     if (code === Answer.ERROR) this.#refused(call, content);
     else if (code === Answer.REDIRECT) this.#redirected(call, content);
-    else this.#completed(call, sender, content);
+    else this.#completed(call, sender, content, payloadBytes);
   }
 
-  #completed(call, sender, result) {
+  #completed(call, sender, result, payloadBytes) {
     if (call.group !== 0 && !call.request.replicaFlag) {
       // Only the leader answers so. A node that forwards passes the leader's answer on.
       if (call.isForwarded) this.#topology.leads(call.group, sender);
       else this.#topology.leaders.set(call.group, call.link);
     }
-    if (call.session !== null) call.session.usedAt = Math.max(call.session.usedAt, call.firstSentAt);
+    if (call.session !== null) {
+      call.session.usedAt = Math.max(call.session.usedAt, call.firstSentAt);
+      call.session.cachedBytes += payloadBytes;
+    }
     if (result instanceof ApexError) this.#core.end(call, result);
     else this.#core.end(call, null, result);
     if (call.request.command === Command.DESCRIBE) this.#core.rollCall.described(result);

@@ -3,6 +3,8 @@
 const { now, Timer } = require('./time');
 const { Command, Flag, frame, u8, u64 } = require('./wire');
 
+const LONG_REQUEST_BYTES = 4096; // a longer request asks its node to report progress
+
 /** A request that has no outcome yet. It has at most one sending at a time: see Link. */
 class Call {
   /** Its group; 0 while that is not known, and if any node can answer. */
@@ -59,6 +61,10 @@ class Call {
     return this.request.isRenewal === true;
   }
 
+  get isHedge() {
+    return this.request.isHedge === true;
+  }
+
   get mayBeApplied() {
     return this.request.isWrite === true && (this.isInDoubt || this.isInFlight);
   }
@@ -78,7 +84,8 @@ class Call {
     this.isInFlight = true;
     this.firstSentAt ??= now();
     const { command, payload, replicaFlag = 0 } = this.request;
-    const flags = (this.isForwarded ? 0 : Flag.DIRECT) | replicaFlag;
+    const progressFlag = payload.length > LONG_REQUEST_BYTES ? Flag.PROGRESS : 0;
+    const flags = (this.isForwarded ? 0 : Flag.DIRECT) | replicaFlag | progressFlag;
     if (this.session === null) return frame(command, flags, sequence, payload);
     const head = [this.group, this.session.id, this.number, this.session.lowestUnanswered].map(u64);
     return frame(Command.COMMAND, flags, sequence, ...head, u8(command), payload);

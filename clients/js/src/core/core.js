@@ -8,7 +8,7 @@
 //     writes.js     sessions                        answers.js    what follows from an answer
 //     roll-call.js  which cluster is the right one  names.js      the addresses of a host
 
-const { FailedError, FencedError, UnknownOutcomeError, CLOSED, ABORTED } = require('../errors');
+const { FailedError, FencedError, UnknownOutcomeError, CLOSED, UNANSWERED, ABORTED } = require('../errors');
 const { Answers } = require('./answers');
 const { Call } = require('./call');
 const { groupOf } = require('./placement');
@@ -260,7 +260,7 @@ class Core {
   expire(call) {
     const trouble = `it could not be done in time (${call.trouble ?? this.trouble})`;
     if (call.signal?.aborted) this.giveUp(call, ABORTED, { cause: call.signal.reason });
-    else this.giveUp(call, `TIMEOUT: ${call.isInFlight ? 'no answer came in time' : trouble}`);
+    else this.giveUp(call, call.isInFlight ? UNANSWERED : `TIMEOUT: ${trouble}`);
   }
 
   /** Ends a call without a definite answer. */

@@ -26,12 +26,14 @@ const FAREWELL_MILLIS = 1000; // how long a closed client waits for the node to 
  *     patienceMillis       how long the answer may take
  *     isEnded              true if nobody waits for the answer any more
  *     isRenewal            true if it must not wait behind other sendings
+ *     isHedge              true if it needs a new connection
  *     frame(sequence)      its bytes; called when it leaves
  *     answered(answer)     may throw MalformedFrame, which closes the connection
  *     lost(why, wasSent)   no answer will come
  *
  * While the link is busy, a renewal takes the link's *bypass*: a second link to the same address. It connects
  * at its first use and closes with the main connection. If it can't be opened, the main connection takes its renewals.
+ * A hedge takes the *spare*, because both other connections may hang. It is a bypass that closes whenever it is idle.
  */
 class Link {
   /** Whether a node of the right cluster answers on the present connection. */
@@ -64,8 +66,8 @@ class Link {
   #owner;
   #lookup = lookupThatRemembers();
   #socket = null;
-  /** @type {Link | null} */
-  #bypass = null;
+  /** @type {Map<boolean, Link>} By whether it is the spare. */
+  #bypasses = new Map();
   /** @type {Link | null} Set if this link is a bypass. */
   #main = null;
   #waiting = new Set(); // until it is open
@@ -100,8 +102,9 @@ class Link {
       this.connect();
       return;
     }
-    const mustBypass = sending.isRenewal && this.#main === null && this.#isBusy();
-    if (mustBypass && (this.#bypass ??= this.#newBypass()).isUsable) this.#bypass.send(sending);
+    const mustBypass = sending.isRenewal && this.#main === null && (sending.isHedge || this.#isBusy());
+    const bypass = mustBypass ? this.#bypasses.getOrInsertComputed(sending.isHedge, () => this.#newBypass()) : null;
+    if (bypass?.isUsable) bypass.send(sending);
     else this.#transmit(sending);
   }
 
@@ -128,7 +131,7 @@ class Link {
   /** Takes a sending back, unless it has left. */
   withdraw(sending) {
     this.#waiting.delete(sending);
-    this.#bypass?.withdraw(sending);
+    for (const bypass of this.#bypasses.values()) bypass.withdraw(sending);
   }
 
   /** Sends a request whose answer nobody needs, if the link is open. */
@@ -164,8 +167,8 @@ class Link {
     const pause = this.#refusals ? REFUSED_BACKOFF_FACTOR * backoffMillis(this.#refusals) : backoffMillis(this.failures);
     if (mustRest) this.restsUntil = now() + pause;
     this.#owner.down(this);
-    this.#bypass?.fail(reason);
-    this.#bypass = null;
+    for (const bypass of this.#bypasses.values()) bypass.fail(reason);
+    this.#bypasses.clear();
     for (const sending of sent) sending.lost(`${this.address}: ${reason}`, true);
     for (const sending of unsent) {
       if (this.#main?.isOpen) this.#main.#transmit(sending);
@@ -179,7 +182,7 @@ class Link {
     const socket = this.#socket;
     if (this.isOpen) socket.end().setTimeout(FAREWELL_MILLIS, () => socket.destroy());
     else socket?.destroy();
-    this.#bypass?.close();
+    for (const bypass of this.#bypasses.values()) bypass.close();
     this.#reset();
   }
 
@@ -291,11 +294,17 @@ class Link {
       if (!(error instanceof MalformedFrame)) throw error;
       this.fail(error.message);
     }
+    if (this.#socket !== socket) return;
+    if (!received.isEmpty) this.#restartOldest(); // a frame is on its way, and the oldest sending may wait for it
+    const isSpare = this.#main !== null && this.#main.#bypasses.get(true) === this;
+    if (isSpare && this.isOpen && this.#inFlight.size === 0) this.fail('no hedge needs it');
   }
 
   #deliver(answer) {
     if (answer.code === Answer.ERROR && answer.sequence === 0) {
       this.fail(answer.payload.text()); // why the node closes the connection
+    } else if (answer.code === Answer.PROGRESS) {
+      this.#restartOldest();
     } else if (answer.isFurther) {
       this.#extendOldest(answer.payloadBytes);
       this.followers.get(answer.sequence)?.further(answer);
@@ -313,12 +322,17 @@ class Link {
     oldest.due = Math.min(oldest.due + transferMillis, now() + oldest.sending.patienceMillis);
   }
 
-  /** The next sending may only have waited behind the oldest, so its patience begins now, unless it has ended. */
+  /** The next sending may only have waited behind the oldest, so its patience begins now. */
   #settle(sequence) {
     const wasOldest = this.#inFlight.keys().next().value === sequence;
     this.#inFlight.delete(sequence);
+    if (wasOldest) this.#restartOldest();
+  }
+
+  /** One that has ended gets no more time: a queue of those would grow for ever. */
+  #restartOldest() {
     const oldest = this.#inFlight.values().next().value;
-    if (wasOldest && oldest !== undefined && !oldest.sending.isEnded) oldest.due = now() + oldest.sending.patienceMillis;
+    if (oldest !== undefined && !oldest.sending.isEnded) oldest.due = now() + oldest.sending.patienceMillis;
   }
 }
 

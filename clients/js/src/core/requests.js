@@ -80,6 +80,11 @@ function openSession(group, window) {
   return { command: Command.OPEN_SESSION, group, payload, answers: { [Answer.SESSION]: readSession } };
 }
 
+function closeSession(group, id, era) {
+  const payload = Buffer.concat([u64(group), u64(id)]);
+  return { command: Command.CLOSE_SESSION, group, payload, era, answers: { [Answer.OK]: () => undefined } };
+}
+
 function readSession(payload) {
   const [id, window, , timeToLiveMillis] = [payload.i64(), payload.u32(), payload.u32(), payload.u64()];
   if (id < 1 || window < 1 || timeToLiveMillis < 1) throw new MalformedFrame('it gave a session that is of no use');
@@ -100,6 +105,7 @@ module.exports = {
   compareAndSet,
   readIndex,
   openSession,
+  closeSession,
   ping: toNode(Command.PING, Answer.PONG, () => undefined),
   metrics: toNode(Command.METRICS, Answer.METRICS_RESPONSE, readMetrics),
   describe: toNode(Command.DESCRIBE, Answer.DESCRIPTION, readDescription),

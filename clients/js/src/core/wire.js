@@ -47,10 +47,12 @@ const Answer = {
   DESCRIPTION: 0x30,
   SESSION: 0x31,
   INDEX: 0x32,
+  PROGRESS: 0x3e,
 };
 
 const Flag = {
   FURTHER: 1, // of an answer: its request has had one already
+  PROGRESS: 1, // of a request: send PROGRESS while it arrives
   DIRECT: 2, // redirect me rather than forward my request, and answer in any order
   REPLICA: 4,
   STALE: 8,
@@ -148,6 +150,10 @@ class Reader {
 class ByteQueue {
   #pieces = [];
   #length = 0;
+
+  get isEmpty() {
+    return this.#length === 0;
+  }
 
   add(piece) {
     if (piece.length > 0) this.#pieces.push(piece);

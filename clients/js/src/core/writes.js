@@ -2,15 +2,20 @@
 
 const { FailedError } = require('../errors');
 const requests = require('./requests');
-const { now } = require('./time');
+const { now, Timer } = require('./time');
 
 const WINDOW = 1024; // writes of one group that may be unanswered at a time
 const MIN_LIMIT = 64;
+const SHORT_RESULTS_BYTES = 2048; // the quota of cached results has space for this much in every session
+const PINNING_MILLIS = 1000; // a session that pins longer results is closed if no write follows
 
 /** Numbers the writes of one group. A write keeps its number however often it is sent, so it is applied once. */
 class Session {
   /** No answer below this number is waited for. */
   lowestUnanswered = 1;
+
+  /** At least the bytes of the received results that the group still caches. */
+  cachedBytes = 0;
 
   #next = 1;
   #limit; // the congestion window: how much of the window it uses now
@@ -32,7 +37,13 @@ class Session {
     return this.#unanswered.size === 0 && now() - this.usedAt >= this.timeToLiveMillis / 2;
   }
 
+  /** Whether the group caches long results that no pending write will confirm. */
+  get pinsResults() {
+    return this.#unanswered.size === 0 && this.cachedBytes > SHORT_RESULTS_BYTES;
+  }
+
   add(call) {
+    if (this.#unanswered.size === 0) this.cachedBytes = 0; // it confirms all earlier results
     call.session = this;
     call.number = this.#next++;
     this.#unanswered.add(call.number);
@@ -59,8 +70,11 @@ class Writes {
   #group;
   #queued = new Set(); // in order
   #isOpening = false;
+  #pinning = new Timer({ keepsAlive: false });
+  #era;
 
   constructor(core, group) {
+    this.#era = core.replaced;
     this.#core = core;
     this.#group = group;
   }
@@ -79,7 +93,15 @@ class Writes {
       session.remove(call);
       session.adaptLimit(call.mayBeApplied || tookMillis > this.#core.settings.attemptTimeoutMillis / 2);
       this.#pump();
+      if (session.pinsResults) this.#pinning.set(now() + PINNING_MILLIS, () => this.#closeIfPinning());
     }
+  }
+
+  #closeIfPinning() {
+    if (!this.session?.pinsResults) return;
+    const closing = requests.closeSession(this.#group, this.session.id, this.#era);
+    this.session = null;
+    this.#core.submit(closing).catch(() => {}); // then it expires by itself
   }
 
   /** The group does not know a session any more. Each other write under it will hear the same. */

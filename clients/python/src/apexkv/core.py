@@ -15,7 +15,7 @@ import random
 from typing import Any, Dict, List, Optional
 
 from . import era, wire
-from .errors import FailedError, FencedError, UnknownOutcomeError, word_of
+from .errors import UNANSWERED, FailedError, FencedError, UnknownOutcomeError, word_of
 from .links import Links
 from .roll_call import Identity, RollCall
 from .state import Call, Group, Link, Settings, Transport
@@ -227,6 +227,7 @@ class Core:
             self._leads(call, link)
             if call.session is not None and call.first_sent_at is not None:
                 call.session.used_at = max(call.session.used_at, call.first_sent_at)
+                call.session.cached_bytes += len(answer.payload)
             self.end(call, error, result)
         else:
             raise wire.MalformedFrame("it gave an answer that does not fit: 0x%x" % answer.code)
@@ -347,7 +348,7 @@ class Core:
             self._await_deadline(call)
             self._route(call)
         elif call.sent_at is not None:
-            self._give_up(call, "TIMEOUT: no answer came in time")
+            self._give_up(call, UNANSWERED)
         else:
             self._give_up(call, "TIMEOUT: it could not be done in time (%s)" % (call.trouble or self._trouble))
 

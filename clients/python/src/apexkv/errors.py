@@ -1,5 +1,7 @@
 """How a request can end without an answer. Each error says what is known of the write."""
 
+UNANSWERED = "TIMEOUT: no answer came in time"
+
 
 class ApexError(Exception):
     """The store gave no definite answer. The message begins with a word such as ``TIMEOUT``."""

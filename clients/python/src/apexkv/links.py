@@ -3,6 +3,8 @@
 While a link is busy, a renewal takes the link's *bypass*: a second link to the same address. It
 connects at its first use and closes with the main connection. If it can't be opened, the main connection takes its
 renewals. A bypass takes no part in roll calls, and its failure says nothing about the node.
+
+A hedge takes the *spare*, because both other connections may hang. It is a bypass that closes whenever it is idle.
 """
 
 from __future__ import annotations
@@ -93,9 +95,19 @@ class Links:
         if link is not None:
             self._fail(link, reason)
 
+    def progressed(self, connection: int) -> None:
+        """A frame is on its way, and the oldest call may wait for it. So its attempt begins now."""
+        link = self._by_connection.get(connection)
+        if link is not None:
+            link.progressed_at = self._timers.now
+            link.restart_oldest(self._timers.now)
+
     def received(self, connection: int, answer: wire.Answer) -> None:
         link = self._by_connection.get(connection)
         if link is None:
+            return
+        if answer.code == wire.PROGRESS:
+            self.progressed(connection)
             return
         link.failures = 0
         if answer.flags & wire.FLAG_FURTHER:
@@ -107,6 +119,8 @@ class Links:
                 self._answered(link, link.take_answered(answer.sequence, self._timers.now), answer)
         except wire.MalformedFrame as e:
             self.close(link, str(e))
+        if link.main is not None and link is link.main.bypasses.get(True) and link.connected and not link.in_flight:
+            self.close(link, "no hedge needs it")
 
     def _answered(self, link: Link, call: Call, answer: wire.Answer) -> None:
         call.link = None
@@ -130,10 +144,10 @@ class Links:
     # What the core asks for.
 
     def send(self, link: Link, call: Call) -> None:
-        if call.is_renewal and link.connected and link.main is None and link.is_busy(self._timers.now):
-            link.bypass = link.bypass or Link(link.address, main=link)
-            if link.bypass.is_usable(self._timers.now):
-                link = link.bypass
+        if call.is_renewal and link.connected and link.main is None and (call.is_hedge or link.is_busy(self._timers.now)):
+            bypass = link.bypasses.setdefault(call.is_hedge, Link(link.address, main=link))
+            if bypass.is_usable(self._timers.now):
+                link = bypass
         if link.connected:
             self._transmit(link, call)
         else:
@@ -202,6 +216,7 @@ class Links:
             self._timers.set(link, call.due, self._silent)
         command = wire.COMMAND if call.session is not None else call.command
         flags = call.read_flag | (0 if is_forwarded else wire.FLAG_DIRECT)
+        flags |= wire.FLAG_PROGRESS if len(call.parts) > wire.LONG_REQUEST_BYTES else 0
         link.in_flight[self.send_frame(link, command, call.payload(), flags)] = call
 
     def _silent(self, link: Link) -> None:
@@ -240,9 +255,8 @@ class Links:
                     if call.is_renewal and not call.ended:
                         self._transmit(link.main, call)
                 return
-        elif link.bypass is not None:
-            self.close(link.bypass, reason)
-            link.bypass = None
+        while link.bypasses:
+            self.close(link.bypasses.popitem()[1], reason)
         self._core.lost(link, calls, why)
         for stream in list(link.streams):
             stream.leave()

@@ -202,6 +202,8 @@ class Loop:
                     raise ConnectionError(wire.text(answer.payload))
                 self._now().links.received(connection.number, answer)
                 answer = wire.take_frame(connection.received)
+            if connection.received:
+                self._now().links.progressed(connection.number)
         except WOULD_BLOCK:
             pass
         except (OSError, wire.MalformedFrame) as e:

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import copy
 import threading
 import time
+from concurrent import futures
 from typing import TYPE_CHECKING
 
 from . import forks
 from .errors import ApexError, FencedError, word_of
-from .transaction import Transaction
+from .transaction import Transaction, TransactionResult
 
 if TYPE_CHECKING:
     from .client import ApexClient
@@ -80,7 +82,7 @@ class Renewals:
         while not self._stopped.wait(min(pause, self._seconds_left())) and self._seconds_left() > 0:
             sent_at = time.monotonic()
             try:
-                if not self._client.transact_async(renewal).result(self._seconds_left()).results[0].found:
+                if not self._hedged(renewal).results[0].found:
                     return
                 self._confirmed_at = sent_at
                 pause = sent_at + self._time_to_live / 3 - time.monotonic()
@@ -88,6 +90,15 @@ class Renewals:
                 if _is_final(error):
                     return
                 pause = self._time_to_live / 20
+
+    def _hedged(self, renewal: Transaction) -> TransactionResult:
+        """A connection may hang for longer than the thing lives. So a late renewal is also sent on a new one."""
+        pending = [self._client.transact_async(renewal)]
+        if not futures.wait(pending, min(self._time_to_live / 6, self._seconds_left())).done:
+            hedge = copy.copy(renewal)
+            hedge._is_hedge = True
+            pending.append(self._client.transact_async(hedge))
+        return next(futures.as_completed(pending, self._seconds_left())).result()
 
     def _insist(self, ending: Transaction) -> None:
         give_up_at = time.monotonic() + self._time_to_live  # then it has expired anyway

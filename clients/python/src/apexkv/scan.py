@@ -11,6 +11,7 @@ from typing import Callable, Iterator, List, NamedTuple, Optional
 
 from . import arguments, wire
 from .arguments import Text
+from .errors import UNANSWERED, FailedError
 from .state import Call
 
 BACKWARDS, VALUES = 1, 2
@@ -112,8 +113,17 @@ def merged(
             if rest is not None:
                 page = wait(ask(group, rest))
 
+    def first_page(group: int, page: Future[Page]) -> Page:
+        """A page that timed out in flight may have queued behind the others, so it is asked alone."""
+        try:
+            return wait(page)
+        except FailedError as error:
+            if len(groups) == 1 or str(error) != UNANSWERED:
+                raise
+        return wait(ask(group, first))
+
     sources = []
     for at in range(0, len(groups), AT_ONCE):
         asked = [(group, ask(group, first)) for group in groups[at : at + AT_ONCE]]
-        sources += [keys_of(group, wait(page)) for group, page in asked]
+        sources += [keys_of(group, first_page(group, page)) for group, page in asked]
     yield from itertools.islice(heapq.merge(*sources, key=lambda item: item.key, reverse=scan.backwards), scan.limit)

@@ -21,6 +21,8 @@ BUSY_SECONDS = 0.1
 MIN_BYTES_PER_SECOND = 64 << 10
 #: The smallest congestion window of a session.
 MIN_LIMIT = 64
+#: The quota of cached results has space for this much in every session.
+SHORT_RESULTS_BYTES = 2048
 
 
 class Settings(NamedTuple):
@@ -67,6 +69,7 @@ class Call:
         self.result = result  # raises FailedError if the answer says that nothing was changed
         self.is_write = is_write
         self.is_renewal = False  # of a lease or lock; the limits of pending requests do not apply
+        self.is_hedge = False  # a copy of a late renewal, which is sent on a new connection
         self.named_group = named_group  # of a request that is for a group, not for a key
         self.read_flag = read_flag  # lets a node answer that does not lead
         self.address: Optional[str] = None  # of the one node that shall answer
@@ -122,8 +125,11 @@ class Session:
         self.calls: Dict[int, Call] = {}
         self.lowest = 1  # no answer below it is waited for
         self.next = 1
+        self.cached_bytes = 0  # at least those of the received results that the group still caches
 
     def add(self, call: Call) -> None:
+        if not self.calls:
+            self.cached_bytes = 0  # it confirms all earlier results
         call.session, call.number = self, self.next
         self.calls[self.next] = call
         self.next += 1
@@ -141,6 +147,11 @@ class Session:
     @property
     def has_room(self) -> bool:
         return self.next - self.lowest < self.limit
+
+    @property
+    def pins_results(self) -> bool:
+        """Whether the group caches long results that no pending write will confirm."""
+        return not self.calls and self.cached_bytes > SHORT_RESULTS_BYTES
 
     def is_stale(self, now: float) -> bool:
         """Unused for so long that the group may have ended it."""
@@ -164,7 +175,7 @@ class Link:
     def __init__(self, address: str, is_seed: bool = False, main: Optional[Link] = None) -> None:
         self.address = address
         self.main = main  # set if this link is a bypass
-        self.bypass: Optional[Link] = None
+        self.bypasses: Dict[bool, Link] = {}  # by whether it is the spare
         self.is_seed = is_seed  # the user gave it; the others are what nodes call each other
         self.connection: Optional[int] = None
         self.connected = False  # and a node of the right cluster answered
@@ -176,6 +187,7 @@ class Link:
         self.probed_at = -NEVER
         self.backlog_seconds = 0.0  # the transfer time of all watch frames so far; a stream times its own requests
         self.watch_frame_at = -NEVER  # when the last watch frame came
+        self.progressed_at = -NEVER  # when a frame was last seen on its way, in either direction
         self.waiting: List[Call] = []  # until it is connected
         self.in_flight: Dict[int, Call] = {}  # by sequence, the oldest first; ended ones too
         self.streams: Dict[Stream, None] = {}  # that use it, or wait until it is connected
@@ -187,13 +199,18 @@ class Link:
         return not self.has_answered and self.failures > 0
 
     def take_answered(self, sequence: int, now: float) -> Call:
-        """The next call may only have waited behind the oldest, so its attempt begins now, unless it has ended."""
+        """The next call may only have waited behind the oldest, so its attempt begins now."""
         was_oldest = sequence == next(iter(self.in_flight))
         answered = self.in_flight.pop(sequence)
-        oldest = next(iter(self.in_flight.values()), None)
-        if was_oldest and oldest is not None and not oldest.ended:
-            oldest.due = now + oldest.patience
+        if was_oldest:
+            self.restart_oldest(now)
         return answered
+
+    def restart_oldest(self, now: float) -> None:
+        """One that has ended gets no more time: a queue of those would grow for ever."""
+        oldest = next(iter(self.in_flight.values()), None)
+        if oldest is not None and not oldest.ended:
+            oldest.due = now + oldest.patience
 
     def extend_deadlines(self, payload_bytes: int, now: float) -> None:
         """The oldest call's answer may be queued behind a watch frame, so it gets more time, even if it has ended."""

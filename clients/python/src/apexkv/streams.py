@@ -157,9 +157,10 @@ class Stream:
             self._try_next_node()
 
     def _extend_or_close(self, at: Visit) -> None:
-        """The answer may be queued behind watch frames: see ``Link.extend_deadlines``."""
+        """The answer may be queued behind other frames, like a call's: see ``Link``."""
         limit = at.link.watch_frame_at + self._core.settings.attempt_timeout
         due = min(at.due + (at.link.backlog_seconds - at.backlog_seconds), limit)
+        due = max(due, at.link.progressed_at + self._core.settings.attempt_timeout)
         if due > self._core.timers.now:
             self._await_answer(at, due)
         else:

@@ -79,7 +79,7 @@ class Transaction:
         self._clauses: List[_Clause] = []
         self._section = IF
         self._era: Optional[Era] = None
-        self._is_renewal = False
+        self._is_renewal = self._is_hedge = False
 
     def if_absent(self, key: Text) -> Transaction:
         """Holds if the key is absent."""
@@ -210,7 +210,7 @@ def call_of(*parts: Transaction) -> Call:
     call = Call(wire.TXN, payload, clauses[0].key, lambda answer: _decode(answer.payload, sections), is_write=writes)
     call.eras = [part._era for part in parts if part._era is not None]
     if parts[-1]._is_renewal:  # it may be applied twice, so it is sent like a read: without a session
-        call.is_renewal, call.is_write = True, False
+        call.is_renewal, call.is_write, call.is_hedge = True, False, parts[-1]._is_hedge
     return call
 
 

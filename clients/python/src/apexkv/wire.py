@@ -24,7 +24,7 @@ IN_KEYSPACE, AUTH = 0x45, 0x49
 OK, VALUE, NOT_FOUND, ERROR, REDIRECT = 0x10, 0x11, 0x12, 0x13, 0x14
 PONG, METRICS_RESPONSE, CAS_FAILED, DESCRIPTION, SESSION = 0x15, 0x16, 0x17, 0x30, 0x31
 ITEM, RESULTS, PAGE, CHANGES, HISTORY_GONE, INDEX = 0x18, 0x19, 0x1A, 0x1B, 0x1C, 0x32
-STAMPED = 0x1D
+STAMPED, PROGRESS = 0x1D, 0x3E
 
 #: The definite answers to each command.
 FITTING = {
@@ -37,12 +37,16 @@ FITTING = {
     SCAN: (PAGE,),
     READ_INDEX: (INDEX,),
     IN_KEYSPACE: (STAMPED,),
+    CLOSE_SESSION: (OK,),
     PING: (PONG,),
     METRICS: (METRICS_RESPONSE,),
 }
 
 #: Redirect me rather than forward my request, and answer in any order.
 FLAG_DIRECT = 2
+
+#: Send PROGRESS while my request arrives. Longer requests than this ask for it.
+FLAG_PROGRESS, LONG_REQUEST_BYTES = 1, 4096
 
 #: In an answer: its request, a WATCH, has had its answer before.
 FLAG_FURTHER = 1

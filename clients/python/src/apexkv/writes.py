@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import struct
 from typing import TYPE_CHECKING, List
 
@@ -11,6 +12,9 @@ from .state import Call, Session
 
 if TYPE_CHECKING:
     from .core import Core
+
+#: Cached results count against the caller's quota. A session that pins long ones is closed if no write follows.
+PINNING_SECONDS = 1.0
 
 
 class Writes:
@@ -30,6 +34,17 @@ class Writes:
                 call.session.settle(call)
                 call.session.adapt_limit(call.may_be_applied or took > self._core.settings.attempt_timeout / 2)
                 self._pump(call.group)
+                if call.session.pins_results:
+                    close = functools.partial(self._close_if_pinning, call.group)
+                    self._core.timers.set(call.session, self._core.timers.now + PINNING_SECONDS, close)
+
+    def _close_if_pinning(self, number: int, session: Session) -> None:
+        group = self._core.groups.get(number)
+        if group is not None and group.session is session and session.pins_results:
+            group.session = None
+            call = Call(wire.CLOSE_SESSION, struct.pack(">QQ", number, session.id), named_group=number)
+            call.eras = [self._core.era]
+            self._core.submit(call)
 
     def opened(self, opening: Call, answer: wire.Answer) -> None:
         identity, window, time_to_live = wire.session(answer.payload)

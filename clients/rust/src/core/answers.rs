@@ -61,7 +61,7 @@ impl Core {
             }
         }
         if let (Some(numbered), Some(sent_at)) = (&call.numbered, call.first_sent_at) {
-            numbered.session.borrow_mut().used(sent_at);
+            numbered.session.borrow_mut().used(sent_at, answer.payload.len());
         }
         self.remove(id);
     }

@@ -4,6 +4,7 @@ use super::stream::StreamId;
 use super::timers::{backoff, Timer};
 use super::writes::Numbered;
 use super::Core;
+use crate::error::UNANSWERED;
 use crate::pending::Reply;
 use crate::request::{Request, Target};
 use crate::{era, Error, ReadFrom};
@@ -193,7 +194,7 @@ impl Core {
     pub(super) fn expire(&mut self, id: u64) {
         let call = &self.calls[&id];
         let message = if call.in_flight {
-            "TIMEOUT: no answer came in time".into()
+            UNANSWERED.into()
         } else {
             format!("TIMEOUT: it could not be done in time ({})", call.trouble.as_ref().unwrap_or(&self.trouble))
         };

@@ -6,6 +6,8 @@
 //! While a link is busy, a renewal takes the link's *bypass*: a second link to the same address. It
 //! connects at its first use and closes with the main connection. If it cannot be opened, the main connection takes its
 //! renewals. A bypass takes no part in routing or roll calls, and its failure says nothing about the node.
+//!
+//! A hedge takes the *spare*, because both other connections may hang. It is a bypass that closes whenever it is idle.
 
 use super::calls::Owner;
 use super::stream::StreamId;
@@ -50,6 +52,7 @@ pub struct Link {
     pub rests_until: Option<Instant>,
     probed_at: Option<Instant>,
     bypass: Option<usize>,
+    spare: Option<usize>,
     /// Set if this link is a bypass.
     pub main: Option<usize>,
 
@@ -130,15 +133,30 @@ impl Link {
 
 impl Core {
     /// The call that an answer belongs to. The next one may only have waited behind the oldest, so its attempt begins
-    /// now, unless it has ended.
+    /// now.
     fn take_call(&mut self, link: usize, answer: &Answer) -> Option<u64> {
         let in_flight = &mut self.topology.links[link].in_flight;
         let place = in_flight.iter().position(|sending| sending.sequence == answer.sequence)?;
         let answered = in_flight.remove(place)?;
-        if let Some(next) = in_flight.front_mut().filter(|next| place == 0 && self.calls.contains_key(&next.call)) {
-            next.overdue_at = self.now + next.patience;
+        if place == 0 {
+            self.restart_oldest(link);
         }
         Some(answered.call)
+    }
+
+    /// One that has ended gets no more time: a queue of those would grow for ever.
+    fn restart_oldest(&mut self, link: usize) {
+        let oldest = self.topology.links[link].in_flight.front_mut();
+        if let Some(oldest) = oldest.filter(|oldest| self.calls.contains_key(&oldest.call)) {
+            oldest.overdue_at = self.now + oldest.patience;
+        }
+    }
+
+    /// A frame is on its way, and the oldest call may wait for it. So its attempt begins now.
+    pub(super) fn progressed(&mut self, connection: u64) {
+        if let Some(link) = self.link_of(connection) {
+            self.restart_oldest(link);
+        }
     }
 
     /// Sends a call now, or as soon as the link is open.
@@ -155,16 +173,17 @@ impl Core {
     /// The bypass of a link, if a call should take it.
     fn bypass(&mut self, link: usize, id: u64) -> Option<usize> {
         let links = &mut self.topology.links;
-        let main = &links[link];
-        if !main.is_open || !self.calls.get(&id)?.request.is_renewal || !main.is_busy(self.now) {
+        let (next, request) = (links.len(), &self.calls.get(&id)?.request);
+        let main = &mut links[link];
+        if !main.is_open || !request.is_renewal || !(request.is_hedge || main.is_busy(self.now)) {
             return None;
         }
-        if main.bypass.is_none() {
-            let bypass = Link { main: Some(link), name: main.name.clone(), ..Link::new(&main.address, false) };
-            links[link].bypass = Some(links.len());
-            links.push(bypass);
+        let bypass = *if request.is_hedge { &mut main.spare } else { &mut main.bypass }.get_or_insert(next);
+        if bypass == next {
+            let new = Link { main: Some(link), name: main.name.clone(), ..Link::new(&main.address, false) };
+            links.push(new);
         }
-        links[link].bypass.filter(|&bypass| links[bypass].is_usable(self.now))
+        links[bypass].is_usable(self.now).then_some(bypass)
     }
 
     /// A node has described itself on a new bypass.
@@ -267,6 +286,11 @@ impl Core {
                 }
                 self.fail(link, &reason);
             }
+            let links = &self.topology.links;
+            let is_spare = links[link].main.is_some_and(|main| links[main].spare == Some(link));
+            if is_spare && links[link].is_open && links[link].in_flight.is_empty() {
+                self.fail(link, "no hedge needs it");
+            }
         }
     }
 
@@ -292,7 +316,7 @@ impl Core {
         let why = format!("{}: {reason}", failed.address);
         let (sent, unsent) = (std::mem::take(&mut failed.in_flight), std::mem::take(&mut failed.waiting));
         let streams = std::mem::take(&mut failed.streams);
-        let (main, bypass, was_open) = (failed.main, failed.bypass, failed.is_open);
+        let (main, bypasses, was_open) = (failed.main, [failed.bypass, failed.spare], failed.is_open);
         failed.connection = None;
         failed.outlet = None;
         failed.is_open = false;
@@ -308,9 +332,11 @@ impl Core {
         // The retry of a renewal needs the bypass again.
         failed.rests_until = (main.is_none() || !was_open).then(|| self.now + pause);
         self.timers.cancel(Timer::Silence(link));
-        if let Some(bypass) = bypass.filter(|&bypass| self.topology.links[bypass].connection.is_some()) {
-            self.fail(bypass, reason);
-            self.topology.links[bypass].rests_until = None;
+        for bypass in bypasses.into_iter().flatten() {
+            if self.topology.links[bypass].connection.is_some() {
+                self.fail(bypass, reason);
+                self.topology.links[bypass].rests_until = None;
+            }
         }
         streams.into_values().for_each(|stream| self.leave(stream, &why));
         sent.iter().for_each(|sending| self.lost(sending.call, true, &why));

@@ -21,6 +21,8 @@ pub enum Timer {
     Stream(StreamId),
     /// The leader of this group is asked how far it is.
     LagCheck(u64),
+    /// The session of this group may have pinned results for too long.
+    Pinning(u64),
     Refresh,
     /// The roll call waits no longer.
     Grace,

@@ -15,6 +15,11 @@ use std::time::{Duration, Instant};
 const WINDOW: u32 = 1024;
 /// The smallest congestion window.
 const MIN_LIMIT: u64 = 64;
+/// The quota of cached results has space for this much in every session.
+const SHORT_RESULTS_BYTES: usize = 2048;
+/// A session that pins longer results is closed if no write follows.
+const PINNING_TIME: Duration = Duration::from_secs(1);
+const CLOSING_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct Session {
     id: u64,
@@ -27,11 +32,19 @@ pub struct Session {
     /// The numbers of the writes without a result.
     unanswered: BTreeSet<u64>,
     next: u64,
+    /// At least the bytes of the received results that the group still caches.
+    cached_bytes: usize,
 }
 
 impl Session {
-    pub fn used(&mut self, at: Instant) {
+    pub fn used(&mut self, at: Instant, result_bytes: usize) {
         self.used_at = self.used_at.max(at);
+        self.cached_bytes += result_bytes;
+    }
+
+    /// Whether the group caches long results that no pending write will confirm.
+    fn pins_results(&self) -> bool {
+        self.unanswered.is_empty() && self.cached_bytes > SHORT_RESULTS_BYTES
     }
 
     fn lowest_unanswered(&self) -> u64 {
@@ -41,6 +54,9 @@ impl Session {
     /// The next number, if the window has room for it.
     fn take_number(&mut self) -> Option<u64> {
         let number = Some(self.next).filter(|next| next - self.lowest_unanswered() < self.limit)?;
+        if self.unanswered.is_empty() {
+            self.cached_bytes = 0; // it confirms all earlier results
+        }
         self.unanswered.insert(number);
         self.next += 1;
         Some(number)
@@ -137,6 +153,17 @@ impl Core {
         if let Some(numbered) = numbered {
             numbered.session.borrow_mut().settle(numbered.number, was_slow);
             self.pump(group);
+            if numbered.session.borrow().pins_results() {
+                self.timers.set(Timer::Pinning(group), now + PINNING_TIME);
+            }
+        }
+    }
+
+    pub(super) fn close_if_pinning(&mut self, group: u64) {
+        if let Some(session) = self.lane(group).session.take_if(|session| session.borrow().pins_results()) {
+            let payload = Payload::default().u64(group).u64(session.borrow().id);
+            let closing = Request::new(Command::CloseSession, Target::Group(group), payload);
+            self.submit(Request { era: Some(self.eras.present()), ..closing }, Box::new(()), self.now + CLOSING_TIMEOUT);
         }
     }
 
@@ -163,6 +190,7 @@ impl Core {
                 used_at,
                 unanswered: BTreeSet::new(),
                 next: 1,
+                cached_bytes: 0,
             })
         })?;
         self.lane(group).session = Some(Rc::new(RefCell::new(session)));
@@ -208,7 +236,8 @@ mod tests {
     #[test]
     fn slow_writes_are_not_replaced_and_fast_ones_widen_the_window_again() {
         let (time_to_live, used_at, unanswered) = (Duration::MAX, Instant::now(), BTreeSet::new());
-        let mut session = Session { id: 1, window: 1024, limit: 1024, time_to_live, used_at, unanswered, next: 1 };
+        let mut session =
+            Session { id: 1, window: 1024, limit: 1024, time_to_live, used_at, unanswered, next: 1, cached_bytes: 0 };
         for number in 1..=1025 {
             while session.take_number().is_some() {}
             assert!(number <= 1024 || session.unanswered.len() == 64);

@@ -455,4 +455,9 @@ final class ClientLoop implements SocketTransport.Events {
   public void frame(SocketConnection connection, ByteBuffer buffer, int offset, int length) {
     core.onFrame(nowNanos, connection.number, buffer, offset, length);
   }
+
+  @Override
+  public void partOfFrame(SocketConnection connection) {
+    core.onProgress(nowNanos, connection.number);
+  }
 }

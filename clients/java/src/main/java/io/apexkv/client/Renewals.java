@@ -16,6 +16,9 @@ import java.util.function.Consumer;
  *
  * <p>The server lets it live for at least 10/11 of that time after a renewal was sent. So it counts
  * as lost 9/10 of that time after the sending of the last renewal that was confirmed.
+ *
+ * <p>A connection may hang for longer than that before the client gives it up. So a renewal that is
+ * unanswered for a sixth of the time to live gets a {@linkplain Transaction#hedge hedge}.
  */
 final class Renewals {
 
@@ -140,7 +143,7 @@ final class Renewals {
     }
     Attempt attempt = attempt();
     client.when(
-        client.transactAsync(renewal),
+        hedged(renewal),
         (@Nullable TransactionResult result, @Nullable Throwable error) -> {
           if (result != null && result.get(0).found()) {
             if (attempt != last) { // unless this step is repeated
@@ -155,6 +158,21 @@ final class Renewals {
             client.then(client.after(timeToLive.dividedBy(20)), () -> renew(renewal, listener));
           }
         });
+  }
+
+  /** Completes like the renewal, unless its hedge has a result sooner. */
+  private CompletableFuture<TransactionResult> hedged(Transaction renewal) {
+    CompletableFuture<TransactionResult> result = client.transactAsync(renewal);
+    CompletableFuture<Void> isLate = client.after(Duration.ofNanos(timeToLive.toNanos() / 6));
+    client.when(result, (_, _) -> isLate.completeExceptionally(CANCELLED));
+    client.then(
+        isLate,
+        () -> {
+          if (isActive()) {
+            var unusedStage = client.transactAsync(renewal.hedge()).thenAccept(result::complete);
+          }
+        });
+    return result;
   }
 
   private void loseIf(boolean isLost) {

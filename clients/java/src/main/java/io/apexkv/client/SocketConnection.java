@@ -24,6 +24,9 @@ final class SocketConnection {
   /** Where whole frames go. */
   interface Frames {
     void frame(SocketConnection connection, ByteBuffer buffer, int offset, int length);
+
+    /** A read has ended inside a frame. */
+    void partOfFrame(SocketConnection connection);
   }
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -178,6 +181,9 @@ final class SocketConnection {
       available -= frameBytes;
     }
     keep(offset, available, frameBytes);
+    if (available > 0) {
+      frames.partOfFrame(this);
+    }
   }
 
   /** An ERROR that answers no request tells why the node closes the connection. */

@@ -171,6 +171,9 @@ class SocketTransportTest implements SocketTransport.Events {
   }
 
   @Override
+  public void partOfFrame(SocketConnection connection) {}
+
+  @Override
   public void frame(SocketConnection connection, ByteBuffer buffer, int offset, int length) {
     throw new AssertionError("nobody says anything");
   }

@@ -17,8 +17,8 @@ import java.util.List;
 
 /**
  * A leader's quota on the transaction results that one caller's sessions cache for retries. A
- * client confirms results only with its next write, so idle and dead clients keep their last ones.
- * The leader closes their sessions when the quota is needed.
+ * client confirms results with its next write, or closes its session. Dead clients, and idle ones
+ * of 0.3.0, keep their last ones. The leader closes their sessions when the quota is needed.
  */
 public final class ResultQuota {
 

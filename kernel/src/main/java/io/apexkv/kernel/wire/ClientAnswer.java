@@ -69,6 +69,9 @@ public final class ClientAnswer {
   /** The answer to PAUSE_WRITES. */
   public static final int POSITIONS = 0x3B;
 
+  /** Precedes an answer: more of the request has arrived. See {@link ClientFrame#FLAG_PROGRESS}. */
+  public static final int PROGRESS = 0x3E;
+
   /**
    * Precedes an answer: if the request takes effect, it does so before all that is sent from now.
    */

@@ -25,6 +25,9 @@ public final class ClientFrame {
   /** Longest payload, in bytes. */
   public static final int MAX_PAYLOAD_BYTES = 2 << 20;
 
+  /** Flag: while the request arrives slowly, the client wants {@link ClientAnswer#PROGRESS}. */
+  public static final int FLAG_PROGRESS = 1;
+
   /**
    * Flag: the client wants a REDIRECT from a node that does not lead, and takes answers in any
    * order. A request without it is forwarded, and answered in its turn.
@@ -73,12 +76,13 @@ public final class ClientFrame {
   /** The flags that only reads of a key may have, and only one of them. */
   public static final int READ_FLAGS = FLAG_REPLICA | FLAG_STALE;
 
-  /** The flags that a request may have. The lowest was once needed, and means nothing any more. */
-  public static final int KNOWN_FLAGS = READ_FLAGS | FLAG_REDIRECT | 1;
+  /** The flags that a request may have. */
+  public static final int KNOWN_FLAGS = READ_FLAGS | FLAG_REDIRECT | FLAG_PROGRESS;
 
   /**
    * Flag of answers: the request has had its answer, and this is a further one. It can come at any
-   * time. Only WATCH has further answers. A RECEIPT has this flag too, but precedes its answer.
+   * time. Only WATCH has further answers. RECEIPT and PROGRESS have this flag too, but precede
+   * their answer.
    */
   public static final int FLAG_FURTHER = 1;
 

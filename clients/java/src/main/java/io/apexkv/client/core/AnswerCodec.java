@@ -37,7 +37,10 @@ final class AnswerCodec {
       return fits ? new Outcome.Value(new ByteRange().set(buffer, offset, length).toArray()) : null;
     }
     return switch (answer) {
-      case ClientAnswer.OK -> Operation.isWrite(command) && length == 0 ? DONE : null;
+      case ClientAnswer.OK ->
+          (Operation.isWrite(command) || command == ClientCommand.CLOSE_SESSION) && length == 0
+              ? DONE
+              : null;
       case ClientAnswer.VALUE ->
           command == ClientCommand.GET ? value(buffer, offset, length) : null;
       case ClientAnswer.ITEM ->

@@ -52,8 +52,8 @@ final class Call {
   long firstSentNanos = Long.MAX_VALUE;
 
   /**
-   * From when its attempt is timed: see {@link NodeLink#takeAnswered} and {@link
-   * NodeLink#extendDeadlines}.
+   * From when its attempt is timed: see {@link NodeLink#takeAnswered}, {@link NodeLink#progressed}
+   * and {@link NodeLink#extendDeadlines}.
    */
   long patientSinceNanos;
 
@@ -76,6 +76,9 @@ final class Call {
   @Nullable Outcome outcome;
 
   static final long NO_DEADLINE = Long.MAX_VALUE - 1;
+
+  /** A longer request asks its node to report progress. */
+  private static final int LONG_REQUEST_BYTES = 4096;
 
   Call(
       ClientRequest request,
@@ -103,6 +106,7 @@ final class Call {
   /** Completes the frame for its next sending; answers the frame's offset in the buffer. */
   int finishFrame(int sequence) {
     int flags = forwarded ? 0 : ClientFrame.FLAG_REDIRECT;
+    flags |= request.bytes() > LONG_REQUEST_BYTES ? ClientFrame.FLAG_PROGRESS : 0;
     Session under = session;
     return under == null
         ? request.finishPlain(sequence, flags)

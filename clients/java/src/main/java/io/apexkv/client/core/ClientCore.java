@@ -155,11 +155,20 @@ public final class ClientCore {
     tell();
   }
 
+  /** A part of a frame came. So the connection lives, however slow it is. */
+  public void onProgress(long nowNanos, long connection) {
+    begin(nowNanos);
+    links.onProgress(connection, this.nowNanos);
+  }
+
   /** Time has passed. */
   public void onTime(long nowNanos) {
     begin(nowNanos);
     links.onTime(this.nowNanos);
     rollCall.onTime(this.nowNanos);
+    if (!closed) {
+      writes.onTime(this.nowNanos);
+    }
     for (Call call = calls.pollDue(this.nowNanos);
         call != null;
         call = calls.pollDue(this.nowNanos)) {
@@ -184,6 +193,7 @@ public final class ClientCore {
   /** When {@link #onTime} is due, or {@link #NO_DEADLINE}. */
   public long nextDeadlineNanos() {
     long nanos = Math.min(calls.nextDeadlineNanos(), links.nextDeadlineNanos());
+    nanos = closed ? nanos : Math.min(nanos, writes.nextDeadlineNanos());
     return Math.min(nanos, rollCall.nextDeadlineNanos());
   }
 
@@ -434,7 +444,7 @@ public final class ClientCore {
         learnLeader(call, link, ClientFrame.sender(frame, offset));
       }
       if (call.session != null) {
-        call.session.used(call, nowNanos);
+        call.session.used(call, call.request.isTransaction() ? payloadBytes : 0, nowNanos);
       }
       boolean own = call == describing;
       ClientCore.this.end(call, outcome);
@@ -516,6 +526,12 @@ public final class ClientCore {
       call.group = group;
       ClientCore.this.dispatch(call);
       return call;
+    }
+
+    @Override
+    public void closeSession(long group, long session) {
+      ClientRequest request = ClientRequest.closeSession(group, session).within(era());
+      dispatch(calls.begin(request, _ -> {}, nowNanos + settings.operationTimeoutNanos()));
     }
 
     @Override

@@ -64,6 +64,9 @@ public final class ClientRequest {
 
   private boolean isRenewal;
 
+  /** See {@link Transaction#hedge}. */
+  boolean isHedge;
+
   @Nullable Consumer<TransactionResult> lateListener;
 
   private ClientRequest(int code, @Nullable String address, ByteBuffer frame, int keyLength) {
@@ -182,6 +185,7 @@ public final class ClientRequest {
     ClientRequest request = new ClientRequest(ClientCommand.TXN, null, frame, key.length);
     request.era = transaction.era;
     request.isRenewal = transaction.isRenewal;
+    request.isHedge = transaction.isHedge;
     ByteBuffer parts = frame.slice(PARTS, bytes);
     for (Transaction.Clause clause : clauses) {
       parts.putInt(clause.key().length).put(clause.key());
@@ -400,7 +404,8 @@ public final class ClientRequest {
 
   /** The group to which it goes, if that is known from the start; else 0. */
   long group() {
-    return code == ClientCommand.READ_INDEX ? frame.getLong(HEADER) : 0;
+    boolean isNamed = code == ClientCommand.READ_INDEX || code == ClientCommand.CLOSE_SESSION;
+    return isNamed ? frame.getLong(HEADER) : 0;
   }
 
   static ClientRequest openSession(long group, int window) {

@@ -1,6 +1,7 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.ScanRange;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -84,8 +85,9 @@ public final class MergedScan implements Iterator<KeyValue> {
   @Override
   public boolean hasNext() {
     while (keysLeft > 0 && !empty.isEmpty()) {
-      for (Asked asked : empty.stream().limit(AT_ONCE).map(this::ask).toList()) {
-        Page page = asked.page().get();
+      List<Asked> round = empty.stream().limit(AT_ONCE).map(this::ask).toList();
+      for (Asked asked : round) {
+        Page page = round.size() == 1 ? asked.page().get() : awaitAmongOthers(asked);
         take(empty.removeFirst(), asked.scan(), page);
       }
     }
@@ -102,6 +104,19 @@ public final class MergedScan implements Iterator<KeyValue> {
     keysLeft--;
     enqueue(cursor);
     return item;
+  }
+
+  /** A page that timed out in flight may have queued behind the others, so it is asked alone. */
+  private Page awaitAmongOthers(Asked asked) {
+    try {
+      return asked.page().get();
+    } catch (RuntimeException failed) {
+      String message = failed.getMessage();
+      if (!ErrorCause.TIMEOUT.matches(message) || ErrorCause.RETRIES_TIMED_OUT.matches(message)) {
+        throw failed;
+      }
+      return ask(empty.getFirst()).page().get();
+    }
   }
 
   private Asked ask(Cursor cursor) {

@@ -41,7 +41,7 @@ final class NodeLink {
    */
   boolean isHeld;
 
-  /** When a frame last came, or calls began to be in flight. */
+  /** When bytes last came, or calls began to be in flight. */
   long heardNanos;
 
   /** While it {@link #isSilent}: when the other nodes were last asked who leads. */
@@ -52,6 +52,9 @@ final class NodeLink {
 
   /** When the last watch frame came. */
   long watchFrameNanos = Long.MIN_VALUE;
+
+  /** When a frame was last seen on its way, in either direction. */
+  long progressNanos = Long.MIN_VALUE;
 
   /** Not to be probed before. */
   long probeAtNanos = Long.MIN_VALUE;
@@ -95,7 +98,10 @@ final class NodeLink {
   /** The second link to this address, for renewals: see {@link NodeLinks}. */
   @Nullable NodeLink bypass;
 
-  /** Set if this link is a bypass. */
+  /** The third one, for hedges. */
+  @Nullable NodeLink spare;
+
+  /** Set if this link is a bypass or a spare. */
   @Nullable NodeLink main;
 
   NodeLink(int id, String address, boolean trusted) {
@@ -125,20 +131,31 @@ final class NodeLink {
 
   /**
    * Removes the call that an answer belongs to. If that was the oldest, the next one may only have
-   * waited behind it, so its attempt begins now. One that has ended gets no more time: a queue of
-   * those would grow for ever.
+   * waited behind it, so its attempt begins now.
    */
   @Nullable
   Call takeAnswered(long sequence, long nowNanos) {
     boolean wasOldest = !inFlight.isEmpty() && inFlight.keyAt(inFlight.first()) == sequence;
     Call answered = inFlight.remove(sequence);
-    if (wasOldest && !inFlight.isEmpty()) {
-      Call next = inFlight.valueAt(inFlight.first());
-      if (!next.isEnded()) {
-        next.patientSinceNanos = nowNanos;
-      }
+    if (wasOldest) {
+      restartOldest(nowNanos);
     }
     return answered;
+  }
+
+  /** A frame is on its way, and the oldest call may wait for it. So its attempt begins now. */
+  void progressed(long nowNanos) {
+    heardNanos = nowNanos;
+    progressNanos = nowNanos;
+    restartOldest(nowNanos);
+  }
+
+  /** One that has ended gets no more time: a queue of those would grow for ever. */
+  private void restartOldest(long nowNanos) {
+    Call oldest = inFlight.isEmpty() ? null : inFlight.valueAt(inFlight.first());
+    if (oldest != null && !oldest.isEnded()) {
+      oldest.patientSinceNanos = nowNanos;
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package io.apexkv.client.core;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
 import java.nio.ByteBuffer;
@@ -13,12 +14,16 @@ import java.util.List;
  * The connections to all nodes that were heard of, and what is in flight on each.
  *
  * <p>A connection that leaves a request unanswered for too long is closed, so that every call has
- * at most one sending under way and every sending ends: by an answer, or with its connection.
+ * at most one sending under way and every sending ends: by an answer, or with its connection. The
+ * time in which a frame {@linkplain NodeLink#progressed is on its way} does not count.
  *
  * <p>While a link {@linkplain #isBusy is busy}, a renewal takes the link's <em>bypass</em>: a
  * second link to the same address. It connects at its first use and closes with the main
  * connection. If it can't be opened, the main connection takes its renewals. No other class sees a
  * bypass: its answers count as the main link's, and its failure says nothing about the node.
+ *
+ * <p>A {@linkplain Transaction#hedge hedge} takes the <em>spare</em>, because both other
+ * connections may hang. The spare is like a bypass, but closes whenever it is idle.
  */
 final class NodeLinks {
 
@@ -236,9 +241,9 @@ final class NodeLinks {
       connect(link, nowNanos);
     } else if (call.request.isRenewal()
         && link.main == null
-        && isBusy(link, nowNanos)
-        && bypassOf(link).isUsable(nowNanos)) {
-      send(bypassOf(link), call, nowNanos);
+        && (call.request.isHedge || isBusy(link, nowNanos))
+        && bypassOf(link, call.request.isHedge).isUsable(nowNanos)) {
+      send(bypassOf(link, call.request.isHedge), call, nowNanos);
     } else {
       transmit(link, call, nowNanos);
     }
@@ -252,12 +257,18 @@ final class NodeLinks {
         || (listener != null && listener.hasWatchOn(link));
   }
 
-  private static NodeLink bypassOf(NodeLink link) {
-    if (link.bypass == null) {
-      link.bypass = new NodeLink(MOST_LINKS + link.id, link.address, false);
-      link.bypass.main = link;
+  private static NodeLink bypassOf(NodeLink link, boolean isSpare) {
+    NodeLink bypass = isSpare ? link.spare : link.bypass;
+    if (bypass == null) {
+      bypass = new NodeLink((isSpare ? 2 : 1) * MOST_LINKS + link.id, link.address, false);
+      bypass.main = link;
+      if (isSpare) {
+        link.spare = bypass;
+      } else {
+        link.bypass = bypass;
+      }
     }
-    return link.bypass;
+    return bypass;
   }
 
   /** Begins to connect to every seed that is not among some links, unless it rests. */
@@ -346,6 +357,13 @@ final class NodeLinks {
     }
   }
 
+  void onProgress(long connection, long nowNanos) {
+    NodeLink link = byConnection.get(connection);
+    if (link != null) {
+      link.progressed(nowNanos);
+    }
+  }
+
   void onFrame(long connection, ByteBuffer buffer, int offset, int length, long nowNanos) {
     NodeLink link = byConnection.get(connection);
     if (link == null) {
@@ -354,6 +372,10 @@ final class NodeLinks {
     if (length < ClientFrame.HEADER_BYTES
         || ClientFrame.lengthOf(buffer, offset, length) != length) {
       closeAndFail(link, "it sent bytes that are not a frame of this protocol", nowNanos);
+      return;
+    }
+    if (ClientFrame.command(buffer, offset) == ClientAnswer.PROGRESS) {
+      link.progressed(nowNanos);
       return;
     }
     link.failures = 0;
@@ -385,11 +407,15 @@ final class NodeLinks {
       owner.lost(call, true, link.address + ": " + why);
       closeAndFail(link, why, nowNanos);
     }
+    if (link == node.spare && link.state == NodeLink.State.CONNECTED && link.inFlight.isEmpty()) {
+      close(link);
+    }
   }
 
   void onTime(long nowNanos) {
     for (int id = timers.pollDue(nowNanos); id >= 0; id = timers.pollDue(nowNanos)) {
-      NodeLink link = id < MOST_LINKS ? links.get(id) : bypassOf(links.get(id - MOST_LINKS));
+      NodeLink node = links.get(id % MOST_LINKS);
+      NodeLink link = id < MOST_LINKS ? node : bypassOf(node, id >= 2 * MOST_LINKS);
       if (link.state == NodeLink.State.CONNECTING) {
         closeAndFail(link, "it could not be connected in time", nowNanos);
       } else if (!link.inFlight.isEmpty()) {
@@ -464,6 +490,7 @@ final class NodeLinks {
     for (NodeLink link : links) {
       close(link);
       close(link.bypass);
+      close(link.spare);
     }
   }
 
@@ -507,6 +534,10 @@ final class NodeLinks {
     if (link.bypass != null) {
       closeAndFail(link.bypass, reason, nowNanos);
       link.bypass = null;
+    }
+    if (link.spare != null) {
+      closeAndFail(link.spare, reason, nowNanos);
+      link.spare = null;
     }
     if (main == null) {
       owner.down(link, why);

@@ -14,6 +14,9 @@ final class Session {
 
   private static final int MIN_LIMIT = 64;
 
+  /** The quota of cached results has space for this much in every session. */
+  private static final int SHORT_RESULTS_BYTES = 2048;
+
   private final long id;
   private final int window;
   private final long timeToLiveNanos;
@@ -35,6 +38,9 @@ final class Session {
 
   /** How long the last answered sending took. */
   private long latencyNanos;
+
+  /** At least the bytes of the received results that the group still caches. */
+  private long cachedBytes;
 
   /**
    * @param openedNanos when the request that opened it was sent
@@ -65,6 +71,11 @@ final class Session {
     return lowest == next;
   }
 
+  /** Whether the group caches long results that no pending command will confirm. */
+  boolean pinsResults() {
+    return isIdle() && cachedBytes > SHORT_RESULTS_BYTES;
+  }
+
   /** Whether half of its time to live has passed unused, so that it is not to be trusted. */
   boolean isStale(long nowNanos) {
     return nowNanos - usedNanos >= timeToLiveNanos / 2;
@@ -75,6 +86,7 @@ final class Session {
     if (next - lowest == calls.length) {
       grow();
     }
+    cachedBytes = isIdle() ? 0 : cachedBytes; // it confirms all earlier results
     call.session = this;
     call.number = next++;
     calls[place(call.number)] = call;
@@ -84,7 +96,8 @@ final class Session {
    * A call got its answer from the group, which noticed a use after its first sending: not after
    * its last one, since a repetition that gets an old answer is no use.
    */
-  void used(Call call, long nowNanos) {
+  void used(Call call, int resultBytes, long nowNanos) {
+    cachedBytes += resultBytes;
     latencyNanos = nowNanos - call.sentNanos;
     usedNanos = Math.max(usedNanos, call.firstSentNanos);
   }

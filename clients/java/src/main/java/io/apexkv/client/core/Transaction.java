@@ -45,6 +45,7 @@ public final class Transaction {
   @Nullable Era era;
 
   boolean isRenewal;
+  boolean isHedge;
 
   /** A transaction without comparisons and operations. */
   public Transaction() {}
@@ -259,11 +260,15 @@ public final class Transaction {
 
   /** A copy that begins with the guard {@link #whileHolding}. */
   public Transaction fenced(String lock, long token) {
-    Transaction fenced = new Transaction().whileHolding(lock, token);
-    clauses.forEach(fenced::add);
-    fenced.era = era;
-    fenced.isRenewal = isRenewal;
-    return fenced;
+    return copyInto(new Transaction().whileHolding(lock, token));
+  }
+
+  private Transaction copyInto(Transaction copy) {
+    clauses.forEach(copy::add);
+    copy.era = era;
+    copy.isRenewal = isRenewal;
+    copy.isHedge = isHedge;
+    return copy;
   }
 
   /** For locks and leases: lets it fail as FENCED instead of being sent after an era. */
@@ -279,6 +284,13 @@ public final class Transaction {
   public Transaction asRenewal() {
     isRenewal = true;
     return this;
+  }
+
+  /** For locks and leases: a copy of a late renewal, which is sent on a new connection. */
+  public Transaction hedge() {
+    Transaction hedge = copyInto(new Transaction());
+    hedge.isHedge = true;
+    return hedge;
   }
 
   /** Rounded up, so that no key expires sooner than it was asked to. */

@@ -106,10 +106,11 @@ final class WatchStream extends WatchCore.Sleeper {
     }
   }
 
-  /** The answer may be queued behind watch frames: see {@link NodeLink#extendDeadlines}. */
+  /** The answer may be queued behind other frames, like a call's: see {@link NodeLink}. */
   private void extendOrHangUp(Visit at) {
     long limitNanos = at.link.watchFrameNanos + watches.settings.attemptTimeoutNanos();
     long dueNanos = Math.min(at.dueNanos + (at.link.backlogNanos - at.backlogNanos), limitNanos);
+    dueNanos = Math.max(dueNanos, at.link.progressNanos + watches.settings.attemptTimeoutNanos());
     if (dueNanos > watches.nowNanos()) {
       awaitAnswer(at, dueNanos);
     } else {

@@ -10,8 +10,15 @@ import java.nio.ByteBuffer;
  * <p>The first write of a group opens its session. A later write replaces the session if it was
  * unused for half of its time to live and nothing is in flight under it. Opening may be repeated:
  * an extra session expires by itself.
+ *
+ * <p>The group caches results until the next write confirms them, and they count against the
+ * caller's quota. So a session that {@linkplain Session#pinsResults pins long results} is closed if
+ * no write follows.
  */
 final class Writes {
+
+  /** How long a session may pin results. */
+  private static final long PINNING_NANOS = 1_000_000_000L;
 
   /** What this asks of the core. */
   interface Core {
@@ -20,6 +27,9 @@ final class Writes {
 
     /** Begins a request of the core's own and sends it on its way. */
     Call begin(ClientRequest request, long group);
+
+    /** Closes a session in the background. */
+    void closeSession(long group, long session);
 
     void end(Call call, Outcome outcome);
 
@@ -39,6 +49,9 @@ final class Writes {
     @Nullable Session session;
     @Nullable Call opening;
 
+    /** When its session is closed, if that pins results. */
+    long closeAtNanos;
+
     Lane(long group) {
       this.group = group;
     }
@@ -47,6 +60,9 @@ final class Writes {
   private final ClientSettings settings;
   private final Core core;
   private final LongMap<Lane> lanes = new LongMap<>();
+
+  /** No session is to be closed earlier. */
+  private long nextDeadlineNanos = ClientCore.NO_DEADLINE;
 
   Writes(ClientSettings settings, Core core) {
     this.settings = settings;
@@ -72,7 +88,37 @@ final class Writes {
       long slowNanos =
           Math.min(settings.attemptTimeoutNanos(), settings.operationTimeoutNanos()) / 2;
       session.adaptLimit(call.firstSentNanos < nowNanos - slowNanos);
-      pump(lane(call.group), nowNanos);
+      Lane lane = lane(call.group);
+      pump(lane, nowNanos);
+      if (session.pinsResults()) {
+        lane.closeAtNanos = nowNanos + PINNING_NANOS;
+        nextDeadlineNanos = Math.min(nextDeadlineNanos, lane.closeAtNanos);
+      }
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return nextDeadlineNanos;
+  }
+
+  /** Closes the sessions that have pinned results for too long. */
+  void onTime(long nowNanos) {
+    if (nowNanos < nextDeadlineNanos) {
+      return;
+    }
+    nextDeadlineNanos = ClientCore.NO_DEADLINE;
+    for (int at = lanes.first(); at >= 0; at = lanes.next(at)) {
+      Lane lane = lanes.valueAt(at);
+      Session session = lane.session;
+      if (session == null || !session.pinsResults()) {
+        continue;
+      }
+      if (nowNanos < lane.closeAtNanos) {
+        nextDeadlineNanos = Math.min(nextDeadlineNanos, lane.closeAtNanos);
+      } else {
+        lane.session = null;
+        core.closeSession(lane.group, session.id());
+      }
     }
   }
 

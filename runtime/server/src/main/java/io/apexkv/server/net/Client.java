@@ -33,6 +33,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** Of a command of a client that has not logged in, and has to. */
   private static final int MOST_STRANGER_BYTES = 4 << 10;
 
+  /** A client is told this often that its request is still arriving. */
+  private static final long PROGRESS_NANOS = 100_000_000;
+
   private static final long NAP_NANOS = 5_000_000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -51,6 +54,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   private long frameNanos;
 
   private int frameBytes;
+
+  /** When that frame began, or its progress was last reported. */
+  private long progressNanos;
 
   /** The kernel asked for a pause. */
   private boolean paused;
@@ -142,6 +148,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       if (!codec.next(link.in, this)) {
         if (!finishing && link.in.size() > MOST_STRANGER_BYTES && badge.mustAuthenticate()) {
           refuse(ErrorWord.REFUSED, AuthContext.NEEDS_LOGIN);
+        } else if (!finishing && !anew && link.in.size() > frameBytes) {
+          reportProgress(nowNanos);
         }
         break;
       }
@@ -153,6 +161,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     followBadge(kernel, nowNanos);
     if (anew) {
       frameNanos = nowNanos;
+      progressNanos = nowNanos;
     }
     frameBytes = link.in.size();
     if (link.isOver() && !isHeld() && !postponed) {
@@ -160,6 +169,14 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     }
     if (finishing && owed <= 0) {
       close(kernel, nowNanos);
+    }
+  }
+
+  /** A client can't see how far its bytes are, so it could not tell a slow link from a dead one. */
+  private void reportProgress(long nowNanos) {
+    if (nowNanos - progressNanos >= PROGRESS_NANOS) {
+      progressNanos = nowNanos;
+      codec.reportProgress(link.in, this);
     }
   }
 

@@ -76,6 +76,19 @@ final class BinaryCodec implements Codec {
   }
 
   @Override
+  public void reportProgress(Received in, ByteSink to) {
+    ByteBuffer head = in.first(ClientFrame.HEADER_BYTES);
+    if (in.size() >= ClientFrame.HEADER_BYTES
+        && ClientFrame.hasFlag(head, in.offset(), ClientFrame.FLAG_PROGRESS)) {
+      int sequence = ClientFrame.sequence(head, in.offset());
+      ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES);
+      ClientFrame.header(
+          frame, 0, ClientAnswer.PROGRESS, ClientFrame.FLAG_FURTHER, node, 0, sequence);
+      to.send(frame, 0, frame.capacity());
+    }
+  }
+
+  @Override
   public void refuse(ErrorWord word, String sentence, ByteSink to) {
     String message = word + ": " + sentence;
     ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + 4 + message.length());

@@ -112,6 +112,11 @@ final class LoginCodec implements Codec {
   }
 
   @Override
+  public void reportProgress(Received in, ByteSink to) {
+    inner.reportProgress(in, to);
+  }
+
+  @Override
   public void refuse(ErrorWord word, String sentence, ByteSink to) {
     inner.refuse(word, sentence, to);
   }

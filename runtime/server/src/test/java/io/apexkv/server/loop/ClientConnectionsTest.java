@@ -2,6 +2,7 @@ package io.apexkv.server.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -261,6 +262,32 @@ class ClientConnectionsTest {
     assertEquals("MALFORMED: only the first 9 bytes of a frame came within 400 ms", error.text());
     assertTrue(client.ends());
     node.kernel.await("closed 1");
+  }
+
+  @Test
+  void onlyARequestThatAsksForItIsToldThatItsBytesArrive() throws Exception {
+    byte[] plain = RawSocketClient.frame(ClientCommand.PUT, 1, new byte[3]);
+    sendSlowly(plain, ClientFrame.HEADER_BYTES);
+    assertNotEquals(ClientAnswer.PROGRESS, client.read().code());
+
+    byte[] asking =
+        RawSocketClient.frame(ClientCommand.PUT, ClientFrame.FLAG_PROGRESS, 2, new byte[200]);
+    client.send(Arrays.copyOf(asking, ClientFrame.HEADER_BYTES));
+    for (int at = ClientFrame.HEADER_BYTES; !client.hasBytes(); at++) {
+      client.send(new byte[] {asking[at]});
+      Thread.sleep(20);
+    }
+    Answer progress = client.read();
+    assertEquals(ClientAnswer.PROGRESS, progress.code());
+    assertEquals(2, progress.sequence());
+  }
+
+  private void sendSlowly(byte[] frame, int firstBytes) throws Exception {
+    client.send(Arrays.copyOf(frame, firstBytes));
+    for (int at = firstBytes; at < frame.length; at++) {
+      Thread.sleep(110);
+      client.send(new byte[] {frame[at]});
+    }
   }
 
   @Test

@@ -82,6 +82,10 @@ public final class RawSocketClient implements AutoCloseable {
     return new Answer(ClientFrame.command(fields, 0), ClientFrame.sequence(fields, 0), payload);
   }
 
+  boolean hasBytes() throws IOException {
+    return in.available() > 0;
+  }
+
   /** True if nothing comes any more, neatly. */
   boolean ends() throws IOException {
     return in.read() < 0;

@@ -248,6 +248,12 @@ public final class CoreDriver implements ClientPort, Transport {
     inputs.execute(() -> onFrame(connection, frame));
   }
 
+  /** An upload's progress stands for the node's report of it. */
+  @Override
+  public void progressed(ClientConnection connection, boolean isUpload) {
+    inputs.execute(() -> core.onProgress(world.nowNanos(), numberOf(connection)));
+  }
+
   private void onConnected(ClientConnection connection) {
     long number = numberOf(connection);
     if (number >= 0 && isOutOfReach(connection.node())) {

@@ -57,6 +57,9 @@ public interface Codec {
    */
   void answer(ByteBuffer frame, int offset, int length, ByteSink to);
 
+  /** Tells the client that more of an incomplete request has arrived, if the protocol can. */
+  default void reportProgress(Received in, ByteSink to) {}
+
   /** Tells the client why its connection closes. */
   void refuse(ErrorWord word, String sentence, ByteSink to);
 
