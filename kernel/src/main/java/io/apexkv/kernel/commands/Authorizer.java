@@ -145,6 +145,7 @@ public final class Authorizer {
           ClientCommand.CAPTURE_CHANGES,
           ClientCommand.FETCH_CHANGES,
           ClientCommand.PAUSE_WRITES,
+          ClientCommand.WATCH_USERS,
           ClientCommand.GET_USERS ->
           needs(Permission.BACKUP);
       default -> needs(Permission.ADMIN);

@@ -2,6 +2,7 @@ package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.map.ClusterMap;
@@ -20,7 +21,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
 import java.nio.ByteBuffer;
 
-/** Reads and replaces the user table: GET_USERS and SET_USERS. */
+/** Reads, replaces and awaits the user table. */
 public final class UserRequests implements CommandHandler {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
@@ -30,6 +31,7 @@ public final class UserRequests implements CommandHandler {
   private final Routes routes;
   private final MapService maps;
   private final UserService users;
+  private final UserReaders readers;
   private final int maxBytes;
 
   public UserRequests(
@@ -38,12 +40,14 @@ public final class UserRequests implements CommandHandler {
       Answers answers,
       Routes routes,
       MapService maps,
-      UserService users) {
+      UserService users,
+      UserReaders readers) {
     this.life = life;
     this.answers = answers;
     this.routes = routes;
     this.maps = maps;
     this.users = users;
+    this.readers = readers;
     maxBytes = limits.maxValueBytes();
   }
 
@@ -52,6 +56,8 @@ public final class UserRequests implements CommandHandler {
     switch (request.command) {
       case ClientCommand.GET_USERS -> report(request, length);
       case ClientCommand.SET_USERS -> change(request, frame, offset, length);
+      case ClientCommand.WATCH_USERS, ClientCommand.CONFIRM_USERS ->
+          await(request, frame, offset, length);
       default -> {
         return false;
       }
@@ -62,13 +68,27 @@ public final class UserRequests implements CommandHandler {
   private void report(Request request, int length) {
     if (length != PAYLOAD) {
       answers.error(request, Descriptions.unwantedPayload(length));
-    } else if (!life.isServing()) {
-      answers.error(request, life.refusal());
-    } else if (maps.isReplaying() || users.isCatchingUp()) {
-      answers.error(request, ErrorCause.USERS_LOADING.message());
-    } else {
+    } else if (!answers.refuses(request, refusal())) {
+      readers.read(request);
       answers.whole(request, ClientAnswer.USERS, UserCodec.encode(users.report()));
     }
+  }
+
+  private void await(Request request, ByteBuffer frame, int offset, int length) {
+    long waitMillis =
+        length == PAYLOAD + 2 * Long.BYTES ? frame.getLong(offset + PAYLOAD + Long.BYTES) : -1;
+    if (waitMillis < 0 || waitMillis > UserReaders.MAX_WAIT_MILLIS) {
+      answers.error(request, "MALFORMED: the payload is a version, and a wait of at most 1000 ms");
+    } else if (!answers.refuses(request, refusal())) {
+      readers.await(request, frame.getLong(offset + PAYLOAD), waitMillis);
+    }
+  }
+
+  private @Nullable String refusal() {
+    if (!life.isServing()) {
+      return life.refusal();
+    }
+    return maps.isReplaying() || users.isCatchingUp() ? ErrorCause.USERS_LOADING.message() : null;
   }
 
   private void change(Request request, ByteBuffer frame, int offset, int length) {

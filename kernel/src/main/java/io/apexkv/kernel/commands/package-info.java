@@ -15,7 +15,7 @@
  *   RescueRequests     GET_GROUP, REFOUND
  *   RepairRequests     GET_REPAIRS, SCRUB
  *   RevisionRequests   HISTORY_READ, HISTORY_WRITE
- *   UserRequests       GET_USERS, SET_USERS
+ *   UserRequests       GET_USERS, SET_USERS, WATCH_USERS, CONFIRM_USERS
  * </pre>
  *
  * <p>Terms:

@@ -120,6 +120,11 @@ public final class MvccStore {
     return entries;
   }
 
+  /** The revision of a keyspace; 0 if it is missing. Call it between entries. */
+  public long revisionOf(int keyspace) {
+    return summarized.load(keyspace) ? summarized.revision : 0;
+  }
+
   /** Creates a reader whose pages have about {@code pageBytes}. */
   public MvccReader newReader(int pageBytes) {
     return new MvccReader(engine, context.knobs, pageBytes, counts, this::isApplying);

@@ -39,6 +39,7 @@ import io.apexkv.kernel.raft.RaftListener;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.repair.ScrubScheduler;
 import io.apexkv.kernel.repair.StateRepair;
+import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.UserService;
@@ -49,9 +50,11 @@ import io.apexkv.kernel.store.wal.LogLoss;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.RevisionKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 
@@ -452,6 +455,19 @@ public final class Kernel implements Inputs {
   /** A read-only view of a group: 0 to the number of groups. */
   public GroupView view(long group) {
     return groups.group(group).view();
+  }
+
+  /** The node that leads a group; 0 if none is known. */
+  public int leaderNode(long group) {
+    return groups.group(group).leaderNode();
+  }
+
+  /** The revision of a history keyspace; 0 if it is missing, and -1 while the state changes. */
+  public long revisionOf(int keyspace) {
+    GroupService group = replicas.services.get(RevisionKeys.GROUP);
+    return group.raft().view().isLoading() || group.state().isChanging()
+        ? -1
+        : Objects.requireNonNull(group.state().revisions()).revisionOf(keyspace);
   }
 
   /** The log time of a group's last applied entry. */

@@ -30,6 +30,7 @@ import io.apexkv.kernel.commands.RevisionRequests;
 import io.apexkv.kernel.commands.SalvageRequests;
 import io.apexkv.kernel.commands.SessionRequests;
 import io.apexkv.kernel.commands.TxnStepRequests;
+import io.apexkv.kernel.commands.UserReaders;
 import io.apexkv.kernel.commands.UserRequests;
 import io.apexkv.kernel.commands.WatchService;
 import io.apexkv.kernel.commands.WindowRequests;
@@ -65,6 +66,7 @@ final class RequestSubsystem {
   final Backpressure intake;
   final WatchService watches;
   private final CutRequests cuts;
+  private final UserReaders userReaders;
   private final DirectedRequests directed;
   private final KeyspaceRequests keyspaces;
   final ConnectionPermissions entitlements;
@@ -171,6 +173,7 @@ final class RequestSubsystem {
             readCoordinator,
             pipelines);
     keyspaces = new KeyspaceRequests(config, life, admission, answers, maps, replicas.keyspaces);
+    userReaders = new UserReaders(config.timing(), clock, life, admission, answers, maps, users);
     List<CommandHandler> others =
         List.of(
             directed,
@@ -182,7 +185,7 @@ final class RequestSubsystem {
             new LeaseStepRequests(answers, routes),
             new TxnStepRequests(config, answers, routes, maps, coordinator),
             new SessionRequests(limits, node.seed(), life, admission, answers, routes, users),
-            new UserRequests(limits, life, answers, routes, maps, users),
+            new UserRequests(limits, life, answers, routes, maps, users, userReaders),
             new RepairRequests(
                 life,
                 answers,
@@ -273,6 +276,7 @@ final class RequestSubsystem {
     storage.diskSpace.applied(usedBytes);
     storage.lsm.served(usedBytes);
     refreshGroupZero();
+    userReaders.flush();
     watches.flush();
     cuts.flush();
     replicas.services.revisionReads().flush();
@@ -336,6 +340,7 @@ final class RequestSubsystem {
     deadline = Math.min(deadline, replicaReads.nextDeadlineNanos());
     deadline = Math.min(deadline, readCoordinator.nextDeadlineNanos());
     deadline = Math.min(deadline, readSets.nextDeadlineNanos());
+    deadline = Math.min(deadline, userReaders.nextDeadlineNanos());
     deadline = Math.min(deadline, reservations.nextDeadlineNanos());
     deadline = Math.min(deadline, pipelines.nextDeadlineNanos());
     deadline = Math.min(deadline, proxies.nextDeadlineNanos());

@@ -237,6 +237,12 @@ public final class Group {
     activity.happened();
   }
 
+  /** Lets followers apply what this leader has applied, without a wait for the next heartbeat. */
+  public void announceApplied() {
+    heartbeats.announceApplied();
+    activity.happened();
+  }
+
   /** The last ReadIndex round that has begun. */
   public long sentReadRound() {
     return readIndex.sentRound();

@@ -19,6 +19,9 @@ final class GroupHeartbeats {
   private final AppendReceiver receiver;
   private final ReadIndex readIndex;
 
+  /** Followers hear of the commit of this entry at once. */
+  private long announcedIndex;
+
   GroupHeartbeats(
       Replicas replicas,
       HardState hardState,
@@ -48,16 +51,32 @@ final class GroupHeartbeats {
     return Math.min(CommitRule.toldTo(follower, log), follower.progress.matchIndex());
   }
 
+  /** Whether a follower gets a row before the interval is over. */
+  boolean wantsRow(Replica follower) {
+    return standing.isLeader() && (lacksRound(follower) || lacksCommit(follower));
+  }
+
   /** Whether a round of reads has begun that no message to this follower has carried. */
-  boolean wantsRound(Replica follower) {
-    return standing.isLeader()
-        && readIndex.needsAnswers()
+  private boolean lacksRound(Replica follower) {
+    return readIndex.needsAnswers()
         && readIndex.asked().has(follower)
         && follower.rounds.lastSent() < readIndex.sentRound();
   }
 
+  /** While more entries follow, their appends or their own announcement carry the commit index. */
+  private boolean lacksCommit(Replica follower) {
+    return follower.toldCommit < announcedIndex
+        && log.appliedIndex() == log.lastIndex()
+        && commit(follower) >= announcedIndex;
+  }
+
+  void announceApplied() {
+    announcedIndex = log.appliedIndex();
+  }
+
   void sent(Replica follower) {
     follower.rounds.sent(readIndex.sentRound());
+    follower.toldCommit = commit(follower);
   }
 
   // As a follower.

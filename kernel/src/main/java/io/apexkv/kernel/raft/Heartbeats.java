@@ -14,7 +14,7 @@ import io.apexkv.kernel.wire.PeerFrame;
  * <p>A server without a replica of a group gets its row too, so that it knows the leader.
  *
  * <p>A heartbeat also goes out between intervals, with the rows of those groups alone that have a
- * new round of reads to announce.
+ * new round of reads or a commit to announce.
  */
 final class Heartbeats {
 
@@ -144,19 +144,19 @@ final class Heartbeats {
     }
   }
 
-  /** Writes the rows of groups whose round of reads no append has carried. */
+  /** Writes the rows of groups whose round of reads or announced commit no append has carried. */
   void sendRounds() {
     for (int peer : outbox.peers()) {
       int rows = 0;
       for (int place = active.first(); place >= 0; place = active.next(place)) {
-        rows += wantsRound(groups.at(place), peer) ? 1 : 0;
+        rows += wantsRow(groups.at(place), peer) ? 1 : 0;
       }
       int row = rows == 0 ? Outbox.NO_ROOM : begin(peer, PeerFrame.HEARTBEAT, rows);
       if (row < 0) {
         continue;
       }
       for (int place = active.first(); place >= 0; place = active.next(place)) {
-        if (wantsRound(groups.at(place), peer)) {
+        if (wantsRow(groups.at(place), peer)) {
           put(groups.at(place), peer, row);
           row += HeartbeatRow.BYTES;
         }
@@ -165,9 +165,9 @@ final class Heartbeats {
     }
   }
 
-  private static boolean wantsRound(Group group, int peer) {
+  private static boolean wantsRow(Group group, int peer) {
     Replica follower = group.replicas().onNode(peer);
-    return follower != null && group.heartbeats().wantsRound(follower);
+    return follower != null && group.heartbeats().wantsRow(follower);
   }
 
   /** False if the frame found no room. */

@@ -47,6 +47,9 @@ final class Replica {
   final Progress progress;
   final FollowerHealth health = new FollowerHealth();
 
+  /** The commit index in the last heartbeat to it. */
+  long toldCommit;
+
   // In any role.
   final ReadRounds rounds = new ReadRounds();
   final VoteCount.Vote vote = new VoteCount.Vote();

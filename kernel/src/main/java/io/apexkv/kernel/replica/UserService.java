@@ -173,7 +173,11 @@ public final class UserService {
     boolean isLoaded = source != null && !source.raft().view().isLoading();
     if (source != null && isLoaded && source.applied() != seenIndex) {
       seenIndex = source.applied();
+      long before = version;
       read(source.state().engine());
+      if (version != before) {
+        source.raft().announceApplied();
+      }
     }
     boolean isReplayed = isRecovered && isLoaded && !maps.isReplaying();
     if (isReplayed || clock.nowNanos() >= catchUpDeadlineNanos) {

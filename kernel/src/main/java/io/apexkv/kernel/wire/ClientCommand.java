@@ -94,6 +94,12 @@ public final class ClientCommand {
   /** A write there, likewise. It may be the operation of a {@link #COMMAND}. */
   public static final int HISTORY_WRITE = 0x4D;
 
+  /** Says which user table a connection uses, and waits for a newer one. */
+  public static final int WATCH_USERS = 0x4E;
+
+  /** Waits until a node and the readers of its user table use a version. */
+  public static final int CONFIRM_USERS = 0x4F;
+
   /** A TXN that only reads, with any number of clauses. */
   public static final int READ_TXN = 0x50;
 
@@ -129,7 +135,7 @@ public final class ClientCommand {
   /** Whether a command is about one server, and another one may forward it there. */
   public static boolean mayBeDirected(int command) {
     return switch (command) {
-      case DESCRIBE, GET_MAP, GET_KEYSPACES, GET_USERS -> true;
+      case DESCRIBE, GET_MAP, GET_KEYSPACES, GET_USERS, CONFIRM_USERS -> true;
       case SAVE_SNAPSHOT, FETCH_SNAPSHOT, CAPTURE_CHANGES, FETCH_CHANGES, PAUSE_WRITES -> true;
       default -> false;
     };

@@ -14,7 +14,8 @@ public enum FeatureGate {
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),
   SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment"),
   SCAN_BY_ID(ClusterLevel.FIVE, "a scan of a quorum keyspace by its id"),
-  PIPELINES(ClusterLevel.FIVE, "a receipt or reservation from another node");
+  PIPELINES(ClusterLevel.FIVE, "a receipt or reservation from another node"),
+  HISTORY_AT_REPLICA(ClusterLevel.FIVE, "a linearizable read of a history keyspace at a follower");
 
   private final int level;
   private final String refusal;

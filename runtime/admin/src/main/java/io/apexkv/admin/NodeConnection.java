@@ -61,9 +61,17 @@ public final class NodeConnection implements AutoCloseable {
 
   /** Sends a command whose payload is a row of u64, and waits for the answer. */
   public AnswerFrame ask(int command, long... fields) throws IOException {
+    return askAt(server, command, fields);
+  }
+
+  /**
+   * Like {@link #ask(int, long...)}, but the node forwards it to a server; 0 for the node itself.
+   */
+  public AnswerFrame askAt(int directedTo, int command, long... fields) throws IOException {
     ByteBuffer payload = ByteBuffer.allocate(fields.length * Long.BYTES);
     payload.asLongBuffer().put(fields);
-    return ask(command, payload);
+    send(directedTo, command, payload);
+    return receive();
   }
 
   /** Sends a command with the remaining bytes of a buffer, and waits for the answer. */
@@ -74,6 +82,10 @@ public final class NodeConnection implements AutoCloseable {
 
   /** Sends a command without waiting, so that several nodes can be asked at once. */
   public void send(int command, ByteBuffer payload) throws IOException {
+    send(server, command, payload);
+  }
+
+  private void send(int directedTo, int command, ByteBuffer payload) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
     // Without a flag, a 0.3.0 node with --old-clients would give version 1 of its description.
     int flags = command == ClientCommand.DESCRIBE ? ClientFrame.FLAG_REDIRECT : 0;
@@ -81,7 +93,7 @@ public final class NodeConnection implements AutoCloseable {
         command == ClientCommand.READ_INDEX
             || command == ClientCommand.SET_USERS
             || command == ClientCommand.CHANGE_MAP;
-    int target = isForLeader ? 0 : server;
+    int target = isForLeader ? 0 : directedTo;
     flags |= target == 0 ? 0 : ClientFrame.FLAG_DIRECTED;
     ClientFrame.header(request, 0, command, flags, target, payload.remaining(), ++sequence);
     request.position(ClientFrame.HEADER_BYTES).put(payload.duplicate());

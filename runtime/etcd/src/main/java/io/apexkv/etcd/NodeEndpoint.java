@@ -14,7 +14,6 @@ import io.apexkv.etcd.service.Retention;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.server.access.AuthState;
-import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.tls.TlsMode;
@@ -155,7 +154,7 @@ public final class NodeEndpoint {
                 while (launcher.isMoving()) {
                   Thread.sleep(ClusterLink.POLL_INTERVAL);
                 }
-                serve(launcher.settings(), node.meters(), node.logins(), keyspace);
+                serve(launcher.settings(), node, keyspace);
               } catch (UserMistake mistake) {
                 failure = mistake;
               } catch (InterruptedException | RuntimeException bug) {
@@ -172,13 +171,14 @@ public final class NodeEndpoint {
             });
   }
 
-  private void serve(NodeSettings node, NodeMeters meters, AuthState logins, String keyspace)
-      throws InterruptedException {
+  private void serve(NodeSettings node, Node running, String keyspace) throws InterruptedException {
+    AuthState logins = running.logins();
     var own =
         new LocalMember.Settings(
             node.node(),
             node.dataDirectory(),
-            meters,
+            running.meters(),
+            running.changes(),
             node.localAddress(),
             node.tls().peers() == TlsMode.REQUIRE ? "https://" : "http://",
             settings.name,
@@ -186,11 +186,7 @@ public final class NodeEndpoint {
             settings.ownsCluster);
     try (ClusterLink link =
             ClusterLink.await(
-                List.of(own.address()),
-                keyspace,
-                settings.ownsCluster,
-                own.server(),
-                meters::activity);
+                List.of(own.address()), keyspace, settings.ownsCluster, own.changes());
         LocalMember member = LocalMember.start(link, own, this::removed);
         EtcdEndpoint endpoint = Objects.requireNonNull(listening)) {
       if (!settings.ownsCluster) {
@@ -203,10 +199,7 @@ public final class NodeEndpoint {
       LOG.info("serves the keyspace '{}' to etcd's clients at {}", keyspace, endpoint.url());
 
       if (settings.ownsCluster && !node.tls().authenticatesPeers()) {
-        PeerPortMonitor peerPort = new PeerPortMonitor(link, logins);
-        do {
-          peerPort.check();
-        } while (!stopping.await(ClusterLink.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        new PeerPortMonitor(link, logins).start();
       }
       stopping.await();
     }

@@ -6,6 +6,7 @@ import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.server.access.AuthState;
 import io.apexkv.server.access.PeerPortRisk;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,23 @@ record PeerPortMonitor(ClusterLink link, AuthState node) {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerPortMonitor.class);
 
-  void check() {
+  /** For a change that has failed, and for a new keyspace. */
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+  /** Checks each new user table, until the link is closed. */
+  void start() {
+    Thread.ofPlatform().daemon().name("etcd-peer-port").start(this::run);
+  }
+
+  private void run() {
+    while (!link.isClosed()) {
+      long seen = link.newUsers().count();
+      check();
+      link.newUsers().await(seen, RETRY_INTERVAL);
+    }
+  }
+
+  private void check() {
     closeIfDue();
     UserTable users = link.leaderStatus().users();
     PeerPortRisk risk;

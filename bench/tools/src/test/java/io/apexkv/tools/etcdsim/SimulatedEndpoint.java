@@ -61,6 +61,8 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
   private final Simulation sim;
   private final List<Client> clients = new ArrayList<>();
   private LeaderStatus status;
+  private Runnable listener = () -> {};
+  private long oldUsersExpiryNanos;
 
   SimulatedEndpoint(Simulation sim, int number) {
     this.sim = sim;
@@ -156,6 +158,7 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
                       next.usersVersion() < status.usersVersion()
                           ? statusAt(next.askedNanos())
                           : next;
+                  listener.run();
                   sim.after(200, this::poll);
                 },
                 _ -> sim.after(200, this::poll)));
@@ -256,9 +259,26 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
             () -> {
               sim.users = change.apply(sim.users);
               sim.usersVersion++;
+              oldUsersExpiryNanos = nanoTime() + sim.timeouts.freshUsers().toNanos();
               schedule(Duration.ofMillis(600), () -> polled.complete(true));
             },
             worker)
         .thenCompose(_ -> polled);
+  }
+
+  @Override
+  public long oldUsersExpiryNanos() {
+    return oldUsersExpiryNanos;
+  }
+
+  @Override
+  public void onChange(Runnable added) {
+    listener = added;
+  }
+
+  /** Such reads go to all nodes in turn, so they meet replicas of any age. */
+  @Override
+  public boolean readsLocally() {
+    return number > 0;
   }
 }

@@ -25,8 +25,17 @@ public interface ClusterAccess {
   /** Sends the requests of watches. */
   HistorySender watchSender();
 
-  /** The latest leader status, normally refreshed several times a second. */
+  /** The latest leader status, normally refreshed within a second. */
   LeaderStatus leaderStatus();
+
+  /**
+   * Adds a listener for a new {@link #leaderStatus} or {@link #keyspace}. It must not block. Once
+   * it has returned, the cluster hears that this endpoint uses the status' user table.
+   */
+  void onChange(Runnable listener);
+
+  /** Whether the endpoint has its own node, and its cluster lets followers serve reads. */
+  boolean readsLocally();
 
   LeaderTimeouts timeouts();
 
@@ -40,12 +49,17 @@ public interface ClusterAccess {
   CompletableFuture<Void> pollUsersAt(String address);
 
   /**
-   * Changes the user table, and completes {@link ClusterLink#USER_PROPAGATION} after the leader has
-   * it.
+   * Changes the user table, and completes once the reachable nodes and endpoints use it.
    *
    * @param change runs for each attempt, and may throw
    * @param worker runs whatever blocks
    * @return false after a timeout; the change may still be applied
    */
   CompletableFuture<Boolean> changeUsers(UnaryOperator<UserTable> change, Executor worker);
+
+  /**
+   * From when, by the clock of the services, even a paused or partitioned endpoint no longer uses a
+   * table from before the completed {@linkplain #changeUsers changes}.
+   */
+  long oldUsersExpiryNanos();
 }

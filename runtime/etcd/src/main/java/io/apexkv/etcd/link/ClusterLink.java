@@ -1,5 +1,6 @@
 package io.apexkv.etcd.link;
 
+import com.google.common.collect.Comparators;
 import io.apexkv.admin.NodeConnector;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
@@ -18,16 +19,18 @@ import io.apexkv.kernel.users.EtcdNames;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.UserTable;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.server.node.NodeChanges;
+import io.apexkv.server.node.Signal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The etcd endpoint's connections to its cluster. It accesses the keyspace with the endpoint's own
- * credentials, and polls the user table. Thread-safe.
+ * credentials, and follows the user table. Thread-safe.
  */
 public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
@@ -43,24 +46,20 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   public static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  /** The time in which all connected endpoints poll a changed user table. */
-  public static final Duration USER_PROPAGATION = POLL_INTERVAL.multipliedBy(2);
-
-  /** An idle leader is polled once in this many intervals. After a second, it counts as silent. */
-  private static final int IDLE_LEADER_PERIOD = 3;
+  /** The longest wait for a new user table. After a second, the leader counts as silent. */
+  private static final Duration LONG_POLL = POLL_INTERVAL.multipliedBy(3);
 
   private static final int MAX_REQUESTS = 65_536;
   private static final long MAX_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   private final List<String> seeds;
   private final String name;
-  private final boolean ownsCluster;
-  private final int localNode;
+  private final NodeChanges node;
   private final LeaderTimeouts timeouts;
   private final LeaderPoller poll;
   private final ReplicaUserPoller replicaPoll;
-  private final IdleThrottle leaderPolls;
-  private final IdleThrottle keyspacePolls;
+  private final UserTableWriter userWriter;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final Thread pollThread =
       Thread.ofPlatform().daemon().name("etcd-link").unstarted(this::pollLoop);
 
@@ -74,7 +73,11 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private final List<ApexClient> clients;
 
   private volatile int keyspace;
+  private volatile boolean isClosed;
   private volatile boolean isFinding;
+
+  /** The leader's applied index when the keyspace was last looked up. */
+  private volatile long foundAtIndex;
 
   /** The id of the open keyspace. It is served once the users have been polled after it. */
   private volatile int foundKeyspace;
@@ -84,17 +87,14 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
       String name,
       LeaderTimeouts timeouts,
       boolean ownsCluster,
-      int localNode,
-      LongSupplier activity) {
-    this.ownsCluster = ownsCluster;
-    this.localNode = localNode;
+      NodeChanges node) {
+    this.node = node;
     this.timeouts = timeouts;
-    leaderPolls = new IdleThrottle(activity, IDLE_LEADER_PERIOD);
-    keyspacePolls = new IdleThrottle(activity);
     this.seeds = List.copyOf(seeds);
     this.name = name;
     poll = new LeaderPoller(seeds, timeouts.election(), this::isServed);
     replicaPoll = new ReplicaUserPoller(seeds);
+    userWriter = new UserTableWriter(this, ownsCluster);
     values = clientOf(seeds);
     writes = clientOf(seeds);
     reads = clientOf(seeds);
@@ -108,28 +108,20 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
    * @throws UserMistake if the cluster refuses, so that waiting would not help
    */
   public static ClusterLink await(List<String> seeds, String name) throws InterruptedException {
-    return await(seeds, name, false, 0, System::nanoTime); // remote nodes never count as idle
+    return await(seeds, name, false, new NodeChanges());
   }
 
   /**
    * @param ownsCluster whether the endpoint is a member of {@code as-etcd}
-   * @param localNode the id of the node in this process; 0 if there is none
-   * @param activity of that node; see {@link IdleThrottle}
+   * @param node of the node in this process, which is the only seed; without one, it stays silent
    */
   public static ClusterLink await(
-      List<String> seeds, String name, boolean ownsCluster, int localNode, LongSupplier activity)
+      List<String> seeds, String name, boolean ownsCluster, NodeChanges node)
       throws InterruptedException {
     ClusterLink link;
     try (LeaderPoller first = new LeaderPoller(seeds, Duration.ZERO, _ -> true)) {
-      Duration electionTimeout =
-          retry(
-              () -> {
-                first.ask();
-                return first.electionTimeout();
-              });
-      link =
-          new ClusterLink(
-              seeds, name, new LeaderTimeouts(electionTimeout), ownsCluster, localNode, activity);
+      Duration electionTimeout = retry(node, first::electionTimeout);
+      link = new ClusterLink(seeds, name, new LeaderTimeouts(electionTimeout), ownsCluster, node);
     }
     try {
       link.begin();
@@ -199,21 +191,42 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   @Override
   public CompletableFuture<Boolean> changeUsers(UnaryOperator<UserTable> change, Executor worker) {
-    // Other endpoints get time to poll, while the worker continues with the next change.
-    Executor afterPolls =
-        CompletableFuture.delayedExecutor(
-            USER_PROPAGATION.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
-    return CompletableFuture.supplyAsync(
-            () -> new UserTableWriter(this, ownsCluster).change(change), worker)
-        .thenApplyAsync(isDone -> isDone, afterPolls);
+    return CompletableFuture.supplyAsync(() -> userWriter.change(change), worker)
+        .thenCompose(spread -> spread);
   }
 
   @Override
-  public void close() throws InterruptedException {
-    pollThread.interrupt();
-    pollThread.join();
-    poll.close();
+  public long oldUsersExpiryNanos() {
+    return userWriter.oldTablesExpiryNanos();
+  }
+
+  @Override
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Raised after each new user table. */
+  public Signal newUsers() {
+    return poll.newUsers;
+  }
+
+  @Override
+  public boolean readsLocally() {
+    return node.map().allows(FeatureGate.HISTORY_AT_REPLICA);
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    if (pollThread.getState() == Thread.State.NEW) {
+      poll.close(); // else its thread does that, after the long poll
+    }
     replicaPoll.close();
+    userWriter.close();
     clients.forEach(ApexClient::close);
   }
 
@@ -237,6 +250,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
   private void begin() throws InterruptedException {
     keyspace =
         retry(
+            node,
             () -> {
               poll.ask();
               int found = findOrCreate();
@@ -252,8 +266,8 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     T run() throws IOException;
   }
 
-  private static <T> T retry(Attempt<T> attempt) throws InterruptedException {
-    StartupRetry retry = new StartupRetry();
+  private static <T> T retry(NodeChanges node, Attempt<T> attempt) throws InterruptedException {
+    StartupRetry retry = new StartupRetry(node.signal());
     while (true) {
       try {
         return attempt.run();
@@ -273,7 +287,8 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
     }
   }
 
-  List<HistoryName> histories() throws IOException {
+  /** Lists the history keyspaces. It blocks. */
+  public List<HistoryName> histories() throws IOException {
     return resultOf(then -> HistoryCalls.list(this::submit, then));
   }
 
@@ -360,34 +375,39 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   private void pollLoop() {
     OutageLogger errorLog = new OutageLogger();
-    boolean isLeaderLocal = false; // local activity says nothing about a remote leader
-    while (!Thread.currentThread().isInterrupted()) {
+    while (!isClosed) {
       try {
-        if (leaderPolls.isDue() || !isLeaderLocal) {
-          isLeaderLocal = false; // a failed poll is repeated in the next turn
-          int found = foundKeyspace;
-          poll.ask();
-          keyspace = found == 0 ? keyspace : found;
-          errorLog.clear();
-          isLeaderLocal = poll.leader() == localNode;
-        }
+        long beganNanos = System.nanoTime();
+        int found = foundKeyspace;
+        poll.ask();
+        keyspace = found == 0 ? keyspace : found;
+        errorLog.clear();
+        listeners.forEach(Runnable::run); // before the next request acknowledges the table
         refreshKeyspaceId();
+        // On a slow link, the table must be confirmed again before it expires.
+        Duration wait = LONG_POLL.minusNanos(2 * (System.nanoTime() - beganNanos));
+        if (poll.awaitNewUsers(Comparators.max(wait, POLL_INTERVAL))) {
+          continue;
+        }
       } catch (IOException | UserMistake failed) {
         errorLog.note(String.valueOf(failed.getMessage()));
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
+    poll.close();
   }
 
   /** Does not recreate a dropped keyspace, because an import may be about to create it. */
   private void refreshKeyspaceId() {
-    if (!isFinding && keyspacePolls.isDue()) {
+    long index = leaderStatus().appliedIndex();
+    if (!isFinding && index != foundAtIndex) {
       isFinding = true;
       HistoryCalls.list(
           reads::submit,
           HistoryCallback.of(
               all -> {
                 foundKeyspace = openId(all, name);
+                foundAtIndex = index;
                 isFinding = false;
               },
               _ -> isFinding = false));

@@ -10,6 +10,7 @@ import io.apexkv.kernel.users.UserReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.server.node.Signal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -17,15 +18,22 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Polls the leader of the keyspaces with history for the user table. So the endpoint's permissions
- * are as fresh as the serving node's, and never come from a long-partitioned node. If only the
- * endpoint is partitioned from the leader, it polls a follower that reaches the leader.
+ * Follows the user table at the leader of the keyspaces with history, with long polls. So the
+ * endpoint's permissions are as fresh as the serving node's, and never come from a long-partitioned
+ * node. If only the endpoint is partitioned from the leader, it polls a follower that reaches the
+ * leader.
  */
 final class LeaderPoller implements AutoCloseable {
 
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
+  /** It includes the wait of a long poll. */
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(1400);
+
   private static final Duration LEADER_RETRY_INTERVAL = Duration.ofSeconds(10);
+
+  /** Raised after each new user table. */
+  final Signal newUsers = new Signal();
 
   private final ClusterClient nodes;
   private final long maxGapNanos;
@@ -38,8 +46,6 @@ final class LeaderPoller implements AutoCloseable {
   /** The cluster that {@link #status} belongs to. */
   private volatile @Nullable ToldIdentity identity;
 
-  private int leader;
-
   /**
    * @param maxGap between two polls, after which the leader may have been replaced
    * @param isServed whether the endpoint's requests go to this cluster by now
@@ -49,7 +55,7 @@ final class LeaderPoller implements AutoCloseable {
     lastResponder = seeds.getFirst();
     nodes =
         new ClusterClient(
-            seeds, RESPONSE_TIMEOUT, (own, other) -> !own.excludes(other) || isServed.test(other));
+            seeds, POLL_TIMEOUT, (own, other) -> !own.excludes(other) || isServed.test(other));
   }
 
   /** Fails if the node neither is nor knows the leader. The next call tries another node. */
@@ -57,14 +63,14 @@ final class LeaderPoller implements AutoCloseable {
     try {
       ClusterDescription description = nodes.describe();
       lastResponder = nodes.address();
-      leader = groupOf(description).leader();
+      int leader = groupOf(description).leader();
       String address = description.addressOf(leader);
       if (address != null && leader != description.node() && nextLeaderAttempt.hasPassed()) {
         description = describeLeader(address);
       }
       update(description);
     } catch (IOException failed) {
-      throw new IOException(nodes.failOver() + ": " + failed.getMessage(), failed);
+      throw failOver(failed);
     }
   }
 
@@ -80,6 +86,7 @@ final class LeaderPoller implements AutoCloseable {
     }
     if (replica.users().version() > status().usersVersion()) {
       status = status().withUsers(replica.users());
+      newUsers.raise();
     }
   }
 
@@ -88,14 +95,46 @@ final class LeaderPoller implements AutoCloseable {
     return own != null && own.excludes(other);
   }
 
-  /** The election timeout of the node that has answered the last {@link #ask}. */
+  /** The election timeout of a node. After a failure, the next call tries another node. */
   Duration electionTimeout() throws IOException {
-    return nodes.connection().electionTimeout();
+    try {
+      return nodes.connection().electionTimeout();
+    } catch (IOException failed) {
+      throw failOver(failed);
+    }
   }
 
-  /** The leader's id, after a successful {@link #ask}. */
-  int leader() {
-    return leader;
+  private IOException failOver(IOException failed) {
+    return new IOException(nodes.failOver() + ": " + failed.getMessage(), failed);
+  }
+
+  /**
+   * After a successful {@link #ask}: acknowledges the table, and waits until the node has a newer
+   * one.
+   *
+   * @return false at once if the node can't wait, as one of version 0.3.0
+   */
+  boolean awaitNewUsers(Duration timeout) throws IOException {
+    try {
+      return watch(status().usersVersion(), timeout) >= 0;
+    } catch (IOException failed) {
+      throw failOver(failed);
+    }
+  }
+
+  /** The version of the node's table; -1 if it reports none. */
+  private long watch(long usedVersion, Duration timeout) throws IOException {
+    var answer = nodes.connection().ask(ClientCommand.WATCH_USERS, usedVersion, timeout.toMillis());
+    return answer.code() == ClientAnswer.INDEX ? answer.payload().getLong(0) : -1;
+  }
+
+  /** Fetches the table only if it has changed. */
+  private UserReport users(boolean isOtherCluster) throws IOException {
+    LeaderStatus last = status;
+    long version = last == null || isOtherCluster ? -1 : last.usersVersion();
+    return last != null && version >= 0 && watch(version, Duration.ZERO) == version
+        ? new UserReport(version, /* isKept= */ true, last.users())
+        : nodes.connection().users();
   }
 
   /** The address of the last node that has answered, even if it knew no leader. */
@@ -143,11 +182,12 @@ final class LeaderPoller implements AutoCloseable {
     if (group.leader() == description.node() && isAfterGap(askedNanos) && !stillLeads()) {
       throw new IOException("the node no longer leads");
     }
-    UserReport report = nodes.connection().users();
+    boolean isOtherCluster = isOtherCluster(ToldIdentity.of(description));
+    UserReport report = users(isOtherCluster);
     if (report.isMissing()) {
       throw new IOException("the node does not know its users yet");
     }
-    boolean isOtherCluster = isOtherCluster(ToldIdentity.of(description));
+
     nodes.useMembers(description);
     synchronized (this) {
       LeaderStatus last = status;
@@ -165,6 +205,9 @@ final class LeaderPoller implements AutoCloseable {
               report.table(),
               report.version(),
               nodes.addresses());
+      if (last == null || isOtherCluster || last.usersVersion() != report.version()) {
+        newUsers.raise();
+      }
     }
   }
 

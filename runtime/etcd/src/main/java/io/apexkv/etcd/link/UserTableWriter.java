@@ -7,7 +7,10 @@ import io.apexkv.admin.WideningCheck;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.console.shell.Deadline;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.UserCodec;
 import io.apexkv.kernel.users.UserTable;
@@ -16,45 +19,143 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.grpc.Status;
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.Set;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes the user table with compare-and-swap, based on the table that a link has polled.
- *
- * @param ownsCluster whether the nodes' ports are the peer ports of {@code as-etcd}
+ * Changes the user table with compare-and-swap, based on the table that a link has polled. Then it
+ * asks each node to confirm that the node and its endpoints use the new table. Without a node's
+ * confirmation, their copies of the old table must expire. Thread-safe.
  */
-record UserTableWriter(ClusterLink link, boolean ownsCluster) {
+final class UserTableWriter {
+
+  /** How long a change waits for a reachable node or endpoint that does not acknowledge it. */
+  private static final Duration PROPAGATION = ClusterLink.POLL_INTERVAL.multipliedBy(2);
+
+  private final ClusterLink link;
+
+  /** Whether the nodes' ports are the peer ports of {@code as-etcd}. */
+  private final boolean ownsCluster;
+
+  /** The connection of the last change, if that has succeeded. */
+  private final AtomicReference<@Nullable ClusterClient> idle = new AtomicReference<>();
+
+  private volatile long oldTablesExpiryNanos = System.nanoTime();
+
+  UserTableWriter(ClusterLink link, boolean ownsCluster) {
+    this.link = link;
+    this.ownsCluster = ownsCluster;
+  }
+
+  /** See {@link ClusterAccess#oldUsersExpiryNanos}. */
+  long oldTablesExpiryNanos() {
+    return oldTablesExpiryNanos;
+  }
 
   /**
-   * Blocks until the link has the new table.
+   * Blocks until the link has the new table. The result waits for readers that acknowledge nothing.
    *
    * @return false after a timeout; the change may still be applied
    * @throws io.grpc.StatusRuntimeException if the cluster refuses the change
    */
-  boolean change(UnaryOperator<UserTable> change) {
-    Deadline deadline = Deadline.after(link.timeouts().request());
-    Set<UserTable> sent = new HashSet<>();
-    long written = Long.MAX_VALUE;
-    try (ClusterClient nodes =
-        new ClusterClient(
-            link.leaderStatus().nodes(), LeaderPoller.RESPONSE_TIMEOUT, ToldIdentity::admits)) {
-      do {
-        LeaderStatus last = link.leaderStatus();
-        if (last.usersVersion() >= written || sent.contains(last.users())) {
-          return true;
-        }
-        if (written == Long.MAX_VALUE) {
-          UserTable next = checked(last.users(), change.apply(last.users()));
-          if (!next.equals(last.users())) { // else a stale table would look like success
-            sent.add(next);
-          }
-          written = send(nodes, last, next) ? last.usersVersion() + 1 : written;
-        }
-      } while (deadline.pause(ClusterClient.RETRY_PAUSE));
+  synchronized CompletableFuture<Boolean> change(UnaryOperator<UserTable> change) {
+    ClusterClient nodes =
+        Objects.requireNonNullElseGet(
+            idle.getAndSet(null),
+            () ->
+                new ClusterClient(
+                    link.leaderStatus().nodes(),
+                    LeaderPoller.RESPONSE_TIMEOUT,
+                    ToldIdentity::admits));
+    boolean isDone = false;
+    try {
+      long version = write(nodes, change);
+      isDone = version >= 0;
+      long restNanos = isDone ? confirm(nodes, version) : 0;
+      return restNanos <= 0
+          ? CompletableFuture.completedFuture(isDone)
+          : new CompletableFuture<Boolean>()
+              .completeOnTimeout(true, restNanos, TimeUnit.NANOSECONDS);
+    } finally {
+      if (isDone) {
+        idle.set(nodes);
+      } else {
+        nodes.close();
+      }
     }
-    return false;
+  }
+
+  void close() {
+    Optional.ofNullable(idle.getAndSet(null)).ifPresent(ClusterClient::close);
+  }
+
+  /** Returns a version from which all tables include the change; -1 after a timeout. */
+  private long write(ClusterClient nodes, UnaryOperator<UserTable> change) {
+    Deadline deadline = Deadline.after(link.timeouts().request());
+    List<UserTable> sent = new ArrayList<>();
+    long written = Long.MAX_VALUE;
+    do {
+      long seen = link.newUsers().count();
+      LeaderStatus last = link.leaderStatus();
+      if (last.usersVersion() >= written || sent.contains(last.users())) {
+        return Math.min(written, last.usersVersion());
+      }
+      if (written == Long.MAX_VALUE) {
+        UserTable next = checked(last.users(), change.apply(last.users()));
+        // An unchanged table would let a stale one look like success.
+        if (!next.equals(last.users()) && !sent.contains(next)) {
+          sent.add(next);
+        }
+        written = send(nodes, last, next) ? last.usersVersion() + 1 : written;
+      }
+      link.newUsers().await(seen, ClusterClient.RETRY_PAUSE);
+    } while (!deadline.hasPassed() && !Thread.currentThread().isInterrupted());
+    return -1;
+  }
+
+  /** Returns the time that reachable readers may still need to get a version. */
+  private long confirm(ClusterClient nodes, long version) {
+    long beganNanos = System.nanoTime();
+    long graceNanos = link.timeouts().freshUsers().toNanos();
+    // Both count from the beginning. No table outlasts the grace period.
+    long reachableNanos = 0;
+    long allNanos = 0;
+    try {
+      int own = nodes.describe().node();
+      MapReport report = nodes.connection().map();
+      for (ServerRow server : report.map().servers()) {
+        if (server.id() != own && !report.connected().contains(server.id())) {
+          allNanos = graceNanos;
+        } else if (reachableNanos < graceNanos) {
+          var answer =
+              nodes
+                  .connection()
+                  .askAt(
+                      server.id() == own ? 0 : server.id(),
+                      ClientCommand.CONFIRM_USERS,
+                      version,
+                      PROPAGATION.toMillis());
+          long restNanos =
+              answer.code() == ClientAnswer.INDEX ? answer.payload().getLong(0) : graceNanos;
+          reachableNanos = Math.max(reachableNanos, System.nanoTime() - beganNanos + restNanos);
+        }
+      }
+    } catch (IOException unconfirmed) {
+      nodes.close();
+      reachableNanos = graceNanos;
+    }
+    long expiryNanos = beganNanos + Math.min(graceNanos, Math.max(allNanos, reachableNanos));
+    if (expiryNanos - oldTablesExpiryNanos > 0) {
+      oldTablesExpiryNanos = expiryNanos;
+    }
+    return beganNanos + Math.min(reachableNanos, PROPAGATION.toNanos()) - System.nanoTime();
   }
 
   private UserTable checked(UserTable last, UserTable next) {

@@ -10,16 +10,18 @@ import io.apexkv.client.FailedException;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.link.ClusterLink;
-import io.apexkv.etcd.link.IdleThrottle;
 import io.apexkv.etcd.link.StartupRetry;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.node.NodeChanges;
+import io.apexkv.server.node.Signal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -27,18 +29,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member that this process runs. It publishes its name and URLs, and polls its node and the
- * member table. Thread-safe.
+ * The member that this process runs. It publishes its name and URLs, and reads its node and the
+ * member table again when the node signals a change. Thread-safe.
  */
 public final class LocalMember implements AutoCloseable {
   /**
@@ -50,6 +51,7 @@ public final class LocalMember implements AutoCloseable {
       int server,
       Path directory,
       NodeMeters meters,
+      NodeChanges changes,
       String address,
       String scheme,
       String name,
@@ -57,17 +59,22 @@ public final class LocalMember implements AutoCloseable {
       boolean ownsCluster) {}
 
   static final Duration NODE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Free disk space, and a repair that gets stuck, raise no signal. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(10);
+
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
 
   final Duration requestTimeout;
+
+  /** Raised after the node was read. */
+  final Signal refreshed = new Signal();
 
   private final Settings settings;
   private final MemberStore store;
   private final long id;
   private final ClusterClient node;
-  private final ScheduledExecutorService threads =
-      Executors.newScheduledThreadPool(
-          2, Thread.ofPlatform().daemon().name("etcd-member").factory());
+  private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<MemberStore.Version> stored =
       new AtomicReference<>(MemberStore.Version.NONE);
   private volatile MapReport report;
@@ -93,6 +100,9 @@ public final class LocalMember implements AutoCloseable {
     } catch (FailedException missing) { // not always, because a full store refuses the write
       store.keyspace().create();
     }
+    link.histories().stream()
+        .filter(each -> each.name().equals(MemberTable.KEYSPACE))
+        .forEach(each -> settings.changes.follow(each.id()));
     MemberTable table = merge(report, settings.server, read().join());
     // An unchanged member restarts without the leader's map, because its link may be broken.
     if (!table.lists(settings.server, settings.name, settings.scheme, settings.clientUrls)) {
@@ -114,12 +124,12 @@ public final class LocalMember implements AutoCloseable {
    */
   public static LocalMember start(ClusterLink link, Settings settings, Runnable onRemoval)
       throws InterruptedException {
-    StartupRetry retry = new StartupRetry();
+    StartupRetry retry = new StartupRetry(settings.changes.signal());
     while (true) {
       try {
         LocalMember member = new LocalMember(link, settings);
-        member.repeat(member::pollNode);
-        member.repeat(() -> member.reconcile(onRemoval));
+        member.repeat(settings.changes.signal(), member::pollNode);
+        member.repeat(member.refreshed, () -> member.reconcile(onRemoval));
         return member;
       } catch (IOException | ApexException | CompletionException unavailable) {
         retry.pauseAfter(String.valueOf(unavailable.getMessage()));
@@ -164,9 +174,9 @@ public final class LocalMember implements AutoCloseable {
     return settings;
   }
 
-  /** The node's Raft state at the last poll. */
-  public ClusterDescription.GroupStatus raft() {
-    return raftOf(description);
+  /** The node's current Raft state. */
+  public NodeChanges.Raft raft() {
+    return settings.changes.raft();
   }
 
   static ClusterDescription.GroupStatus raftOf(ClusterDescription node) {
@@ -280,52 +290,63 @@ public final class LocalMember implements AutoCloseable {
                     BinaryOperator.maxBy(Comparator.comparingLong(MemberStore.Version::revision))));
   }
 
-  /** An exception must not end the repetitions. */
-  private void repeat(Runnable task) {
-    IdleThrottle throttle = new IdleThrottle(settings.meters::activity);
-    Runnable guarded =
+  /** Runs a task after each signal, and soon after it has returned false or thrown. */
+  private void repeat(Signal changes, BooleanSupplier task) {
+    Runnable loop =
         () -> {
-          try {
-            if (throttle.isDue()) {
-              task.run();
+          while (!Thread.currentThread().isInterrupted()) {
+            long seen = changes.count();
+            boolean isDone = false;
+            try {
+              isDone = task.getAsBoolean();
+            } catch (RuntimeException failed) {
+              LOG.warn("the member's poll has failed, and is repeated: {}", failed.toString());
             }
-          } catch (RuntimeException failed) {
-            LOG.warn("the member's poll has failed, and is repeated: {}", failed.toString());
+
+            // A node without a replica or a leader hears of no write to the member table.
+            boolean hears = raft().applied() > 0 && raft().leader() != 0;
+            changes.await(
+                seen, !isDone ? ClusterLink.POLL_INTERVAL : hears ? MAX_AGE : NODE_TIMEOUT);
           }
         };
-    var _ =
-        threads.scheduleWithFixedDelay(
-            guarded, 0, ClusterLink.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    threads.add(Thread.ofPlatform().daemon().name("etcd-member").start(loop));
   }
 
-  private synchronized void pollNode() {
+  /** Reads what the node knows; false if it does not answer, or has an alarm that may end. */
+  synchronized boolean pollNode() {
     try {
       description = node.describe();
       report = node.connection().map();
       alarms = Alarm.of(description, node.connection().repairs());
       freeBytes = settings.directory.toFile().getUsableSpace();
+      refreshed.raise();
+      return alarms.isEmpty();
     } catch (IOException busyOrStopped) {
       node.close();
+      return false;
     }
   }
 
   /** The leader completes membership changes, so they survive the member that began them. */
-  private void reconcile(Runnable onRemoval) {
+  private boolean reconcile(Runnable onRemoval) {
     try {
       MemberStore.Version current = read().join();
       if (table().mustStop(settings.server)) {
         onRemoval.run();
       } else if (settings.ownsCluster && isLeader() && !table().pendingChanges().isEmpty()) {
         mergeWithLeadersMap(current).pendingChanges().forEach(this::changeMap);
+        return false;
       }
+      return true;
     } catch (IOException | CompletionException | UserMistake failed) {
       LOG.info("will check the membership again: {}", failed.getMessage());
+      return false;
     }
   }
 
   @Override
   public synchronized void close() {
-    threads.shutdownNow();
+    threads.forEach(Thread::interrupt);
     node.close();
   }
 }

@@ -143,6 +143,7 @@ public record MemberAdmin(LocalMember local) {
 
   /** The conditions of the reachable members for which etcd would raise an alarm. */
   public List<AlarmMember> alarms() {
+    var _ = local.pollNode();
     MemberTable table = local.table();
     List<ClusterMember> live =
         table.members().stream().filter(member -> table.live().contains(member.server())).toList();
@@ -182,8 +183,14 @@ public record MemberAdmin(LocalMember local) {
   }
 
   private void await(BooleanSupplier condition) {
-    if (!Deadline.after(local.requestTimeout).await(ClusterLink.POLL_INTERVAL, condition)) {
-      throw timeout();
+    Deadline deadline = Deadline.after(local.requestTimeout);
+    for (long seen = local.refreshed.count();
+        !condition.getAsBoolean();
+        seen = local.refreshed.count()) {
+      if (deadline.hasPassed() || Thread.currentThread().isInterrupted()) {
+        throw timeout();
+      }
+      local.refreshed.await(seen, ClusterLink.POLL_INTERVAL);
     }
   }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.etcd.link.ClusterAccess;
-import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.kernel.users.ClosedPort;
 import io.apexkv.kernel.users.RoleRow;
 import io.apexkv.kernel.users.Secret;
@@ -284,7 +283,8 @@ final class AuthService {
   /** Completes when even a paused or partitioned member no longer uses the previous table. */
   private CompletableFuture<Void> oldTablesExpired() {
     CompletableFuture<Void> expired = new CompletableFuture<>();
-    Duration rest = link.timeouts().freshUsers().minus(ClusterLink.USER_PROPAGATION);
+    Duration rest =
+        Duration.ofNanos(Math.max(0, link.oldUsersExpiryNanos() - served.scheduler.nanoTime()));
     served.scheduler.schedule(rest, () -> expired.complete(null));
     return expired;
   }

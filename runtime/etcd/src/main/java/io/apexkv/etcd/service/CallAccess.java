@@ -72,6 +72,7 @@ final class CallAccess {
    * @param outlastsOutages whether the call needs no leader, or can wait for one
    */
   void admit(boolean outlastsOutages) {
+    served.wake();
     EtcdErrors.requireNone(served.rejection(call.caller.needsLeader()));
     EtcdErrors.require(outlastsOutages || served.knowsUsers(), EtcdErrors.NO_CLUSTER);
     call.memory.reserveOverhead();

@@ -167,6 +167,7 @@ final class EndpointMetrics {
 
   /** Also works without a leader, with the last known permissions. */
   void scrape(Empty request, EtcdCall<StringValue> call) {
+    served.wake();
     call.authorizer().requireMonitor();
     if (served.hasLeader()) {
       served

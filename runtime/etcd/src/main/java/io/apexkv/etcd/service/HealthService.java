@@ -60,6 +60,7 @@ record HealthService(ServiceContext served) {
   }
 
   private boolean passes(HealthCheck check) {
+    served.wake();
     LocalMember local = served.local;
     return switch (check) {
       case DATA_CORRUPTION -> local == null || !local.alarms().contains(Alarm.CORRUPT);

@@ -1,12 +1,12 @@
 package io.apexkv.etcd.service;
 
-import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.etcd.member.Alarm;
 import io.apexkv.etcd.member.ClusterMember;
 import io.apexkv.etcd.member.LocalMember;
 import io.apexkv.etcd.member.MemberAdmin;
 import io.apexkv.etcd.member.MemberTable;
 import io.apexkv.kernel.users.Permission;
+import io.apexkv.server.node.NodeChanges;
 import io.etcd.jetcd.api.AlarmMember;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmResponse;
@@ -66,7 +66,7 @@ final class MemberService {
             call.answering(
                 status -> {
                   MemberTable table = local.table();
-                  ClusterDescription.GroupStatus raft = local.raft();
+                  NodeChanges.Raft raft = local.raft();
                   long leader = table.ofServer(raft.leader()).map(ClusterMember::id).orElse(0L);
                   return StatusService.reply(call.header(status.revision()), status, leader)
                       .setRaftTerm(raft.term())

@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The state that all etcd RPCs share: memory budget, watch hub, authorizers and leader status. Each
- * tick refreshes it from the {@link ClusterAccess}.
+ * The state that all etcd RPCs share: memory budget, watch hub, authorizers and leader status. It
+ * follows the {@link ClusterAccess}, and ticks more slowly while there is no call.
  */
 final class ServiceContext {
 
@@ -40,6 +40,9 @@ final class ServiceContext {
 
   /** Writes are throttled once the watches have lagged for this long. */
   private static final int LAGGING_TICKS = 2;
+
+  /** After so many ticks without a call, one tick stands for as many. */
+  private static final int IDLE_TICKS = 20;
 
   private static final long WAIT_MILLIS = 500;
   private static final int MAX_FEEDS = 4;
@@ -77,7 +80,7 @@ final class ServiceContext {
   private final long usersTimeoutNanos;
   final int maxRequestBytes;
   private final WatchHub.Settings hubSettings;
-  private LeaderStatus leaderStatus;
+  private volatile LeaderStatus leaderStatus;
   private int keyspace;
   private WatchHub hub;
   private AutoCompactor compactor;
@@ -88,6 +91,11 @@ final class ServiceContext {
 
   private long lastAskedNanos;
   private long silentTicks;
+  private long idleTicks;
+
+  /** Only the tick that was scheduled last runs. */
+  private long tickNumber;
+
   private long pendingWrites;
   private long failedWrites;
   private long leaderChanges;
@@ -133,7 +141,31 @@ final class ServiceContext {
     hub = newHub();
     compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
     holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
-    scheduler.schedule(TICK, this::tick);
+    scheduleTick(1);
+    link.onChange(this::linkChanged);
+  }
+
+  /** On any thread. Queued, so that it precedes the responses to all later requests. */
+  private void linkChanged() {
+    LeaderStatus known = leaderStatus;
+    boolean isNews =
+        link.leaderStatus().usersVersion() != known.usersVersion()
+            || link.leaderStatus().cluster() != known.cluster();
+    if (isNews) {
+      later(this::refresh);
+    }
+  }
+
+  /** A call begins. It must see the link's newest users, even before their task has run. */
+  void wake() {
+    if (idleTicks >= IDLE_TICKS) {
+      countSilence(IDLE_TICKS);
+      scheduleTick(1);
+    }
+    idleTicks = 0;
+    if (!link.leaderStatus().equals(leaderStatus)) {
+      refresh();
+    }
   }
 
   private static String chooseReplica(ClusterAccess link, @Nullable LocalMember local) {
@@ -320,15 +352,38 @@ final class ServiceContext {
     link.watchSender().submit(request, outcome -> later(() -> guarded.completed(outcome)));
   }
 
-  private void tick() {
-    scheduler.schedule(TICK, this::tick); // first, so that an exception does not end the ticks
+  private void scheduleTick(int ticks) {
+    long number = ++tickNumber;
+    scheduler.schedule(
+        TICK.multipliedBy(ticks),
+        () -> {
+          if (number == tickNumber) {
+            tick(ticks);
+          }
+        });
+  }
+
+  /** Counts at most so many ticks, because a pause of this process is no silence of the leader. */
+  private void countSilence(int ticks) {
+    long askedNanos = link.leaderStatus().askedNanos();
+    long ageTicks = (scheduler.nanoTime() - askedNanos) / TICK.toNanos();
+    silentTicks =
+        Math.min(ageTicks, askedNanos == lastAskedNanos ? silentTicks + ticks : ticks - 1);
+    lastAskedNanos = askedNanos;
+  }
+
+  private void tick(int ticks) {
+    idleTicks =
+        memory.usedBytes() == 0 && longLivedCalls.isEmpty() && silentTicks < STALE_READ_TICKS
+            ? idleTicks + 1
+            : 0;
+    // First, so that an exception does not end the ticks.
+    scheduleTick(idleTicks >= IDLE_TICKS ? IDLE_TICKS : 1);
     if (isStopping) {
       refresh(); // for the calls that drain
       return;
     }
-    long askedNanos = link.leaderStatus().askedNanos();
-    silentTicks = askedNanos == lastAskedNanos ? silentTicks + 1 : 0;
-    lastAskedNanos = askedNanos;
+    countSilence(ticks);
     replica = chooseReplica(link, local);
     refresh();
     if (!hasLeader()) {

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Combines the changes of the user table that queue behind a write. Each write waits for a poll, so
- * one at a time would let only five users a second log in for the first time. Thread-safe.
+ * Combines the changes of the user table that queue behind a write. Each write stores the whole
+ * table, and many users may log in for the first time together. Thread-safe.
  */
 final class UserChangeBatcher {
   private final Function<UnaryOperator<UserTable>, CompletableFuture<Boolean>> write;

@@ -86,11 +86,17 @@ final class UserTableGate {
   }
 
   /**
-   * Delays the response of a stale read until the table is as new as its replica's. A replica may
-   * have caught up long before the leader can be polled.
+   * While the gate is closed, delays the response of a stale read until the table is as new as its
+   * replica's. A replica may have caught up long before the leader can be polled.
    */
   Completion guardStale(String replica, Completion completion) {
-    return outcome -> hold(outcome, false, completion, action -> awaitReplica(replica, action));
+    return outcome -> {
+      if (isOpen()) {
+        completion.completed(outcome);
+      } else {
+        hold(outcome, false, completion, action -> awaitReplica(replica, action));
+      }
+    };
   }
 
   private void hold(

@@ -78,7 +78,7 @@ public final class NodeMeters {
     return events.get(event.ordinal());
   }
 
-  /** Counts disk writes, events and lost peers. While it is constant, the node is idle. */
+  /** Counts events and lost peers. */
   public long activity() {
     return activity.getOpaque();
   }
@@ -136,7 +136,6 @@ public final class NodeMeters {
     long nowNanos = nanoClock.getAsLong();
     disk.began(nowNanos, ticket, file, DiskTimes.Access.WRITE);
     snapshots.writing(nowNanos, file, fileOffset);
-    countActivity();
   }
 
   /** For the host: the kernel reported an event. */

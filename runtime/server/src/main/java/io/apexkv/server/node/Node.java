@@ -71,6 +71,7 @@ public final class Node {
   private final DiskCounters counters;
   private final NodeMeters meters;
   private final AuthState logins;
+  private final NodeChanges changes = new NodeChanges();
   private final PeerLocations locations;
   private final ClientRoutes routes;
   private final AsyncDisk disk;
@@ -256,7 +257,7 @@ public final class Node {
     host.follow(core::map);
     AuthState logins = new AuthState(settings.audit());
     logins.setRemoteAnonymous(ExposureCheck.remoteAnonymous(settings));
-    transport.useLogins(logins, new UserTablePublisher(settings, core, logins));
+
     protocols.onRedisSplit(meters::countRedisSplit);
     protocols.serveRedis(
         settings.redisAtomicity(),
@@ -269,8 +270,18 @@ public final class Node {
     EventLoop loop =
         new EventLoop(metered, host, transport, disk, clock, config.timing(), drainNanos);
     loop.tell(new FreeSpaceMonitor(directory.path(), threadName + "-room"));
-    return new Node(
-        gossip, bounds, directory, counters, meters, logins, transport, disk, loop, file, recorder);
+    Node node =
+        new Node(
+            gossip, bounds, directory, counters, meters, logins, transport, disk, loop, file,
+            recorder);
+    UserTablePublisher users = new UserTablePublisher(settings, core, logins);
+    transport.useLogins(
+        logins,
+        () -> {
+          users.run();
+          node.changes.publish(core, meters);
+        });
+    return node;
   }
 
   private static Layout layout(Config config) {
@@ -495,6 +506,11 @@ public final class Node {
   /** What this node has counted; for any thread. */
   public NodeMeters meters() {
     return meters;
+  }
+
+  /** What this node publishes when it changes; for any thread. */
+  public NodeChanges changes() {
+    return changes;
   }
 
   /** Who may come in; for any thread. */

@@ -85,6 +85,13 @@ final class AuthorizationChecker {
     }
   }
 
+  void requireCopyExpired(int node, boolean holds) {
+    if (!holds && context.isOn(REVOKED)) {
+      throw new Violation(
+          REVOKED, "node " + node + " confirms a table, but a reader may use an older one");
+    }
+  }
+
   /** A value for a key that is written now. */
   String newValue(String key) {
     minVersionsAtWrite.add(minVersions);

@@ -2,6 +2,8 @@ package io.apexkv.sim.feature.users;
 
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.users.UserCodec;
@@ -18,7 +20,9 @@ import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * A simulated admin that keeps changing permissions, and polls which user table each node has
@@ -36,6 +40,14 @@ final class UserAdmin extends SimClient {
   private final AuthorizationChecker checker;
   private final Prng prng;
   private final AdministratorLink link;
+
+  /** A table that was read, and how often any node had started by then. */
+  private record Copy(long version, long sentNanos, long boots) {}
+
+  /** The last one from each node. */
+  private final Map<Integer, Copy> copies = new TreeMap<>();
+
+  private long newestVersion;
 
   UserAdmin(World world, AuthorizationChecker checker, int instance) {
     super(world);
@@ -55,16 +67,50 @@ final class UserAdmin extends SimClient {
       useHistory(node);
       return;
     }
-    switch ((int) prng.below(8)) {
+    switch ((int) prng.below(9)) {
       case 0 -> lease(node);
       case 1, 2, 3 -> write(node);
-      default ->
-          link.askOnce(
-              node,
-              ClientCommand.GET_USERS,
-              ByteBuffer.allocate(0),
-              answer -> onUserReport(node, answer));
+      case 4 -> awaitUsers(node);
+      default -> readUsers(node);
     }
+  }
+
+  private void readUsers(int node) {
+    long sentNanos = world.nowNanos();
+    link.askOnce(
+        node,
+        ClientCommand.GET_USERS,
+        ByteBuffer.allocate(0),
+        answer -> onUserReport(node, sentNanos, answer));
+  }
+
+  /** Watches or confirms the newest version that this admin has read, or the one after it. */
+  private void awaitUsers(int node) {
+    long version = newestVersion + prng.below(2);
+    boolean confirms = prng.chance(2, 3);
+    link.askOnce(
+        node,
+        confirms ? ClientCommand.CONFIRM_USERS : ClientCommand.WATCH_USERS,
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(0, version).putLong(Long.BYTES, prng.below(50)),
+        answer -> {
+          if (confirms && answer != null && ClientFrame.command(answer, 0) == ClientAnswer.INDEX) {
+            checkConfirmation(node, version, answer.getLong(PAYLOAD));
+          }
+          start();
+        });
+  }
+
+  /**
+   * The node must count this admin's copy of an older table. Half the time allows for its clock.
+   */
+  private void checkConfirmation(int node, long version, long restNanos) {
+    Copy copy = copies.get(node);
+    checker.requireCopyExpired(
+        node,
+        copy == null
+            || copy.version >= version
+            || copy.boots != world.traced(Trace.RECOVERED)
+            || world.nowNanos() + restNanos >= copy.sentNanos + Timing.userGraceNanos(0) / 2);
   }
 
   private void useHistory(int node) {
@@ -96,7 +142,7 @@ final class UserAdmin extends SimClient {
     }
   }
 
-  private void onUserReport(int node, @Nullable ByteBuffer answer) {
+  private void onUserReport(int node, long sentNanos, @Nullable ByteBuffer answer) {
     if (answer == null || ClientFrame.command(answer, 0) != ClientAnswer.USERS) {
       start();
       return;
@@ -104,6 +150,8 @@ final class UserAdmin extends SimClient {
     UserReport report =
         Objects.requireNonNull(
             UserCodec.decodeReport(answer, PAYLOAD, answer.capacity() - PAYLOAD));
+    newestVersion = Math.max(newestVersion, report.version());
+    copies.put(node, new Copy(report.version(), sentNanos, world.traced(Trace.RECOVERED)));
     int number = AclModel.numberOf(report.table());
     if (report.isKept()) {
       checker.confirmed(node, number);
