@@ -30,6 +30,7 @@ public final class Admission {
   private final KernelClock clock;
   private final Metrics metrics;
   private final ReplyQueue replies;
+  private final ForwardLink link;
 
   /** The maximum bytes buffered for one connection. */
   private final int keptBound;
@@ -49,7 +50,9 @@ public final class Admission {
 
   private final long timeoutNanos;
 
-  public Admission(Config config, KernelClock clock, MemoryPools pools, ReplyQueue replies) {
+  public Admission(
+      Config config, KernelClock clock, MemoryPools pools, ReplyQueue replies, ForwardLink link) {
+    this.link = link;
     limits = config.limits();
     knobs = config.knobs();
     timeoutNanos = config.timing().patienceNanos();
@@ -104,11 +107,21 @@ public final class Admission {
     return connection == null || connection.isRevoked;
   }
 
-  /** When a request's timeouts begin. A streamed one waits for the answers before it. */
-  public long timeoutStartNanos(Request request) {
-    Connection connection = request.isStreamed ? connections.get(request.origin) : null;
-    return Math.max(
-        request.startedNanos, connection == null ? Long.MIN_VALUE : connection.progressNanos);
+  /**
+   * When a request times out. A streamed one waits for the answers before it. A translated one also
+   * waits for a slow link to a peer, because only the binary protocol promises a time.
+   */
+  public long deadlineNanos(Request request, int peer, long waitNanos) {
+    Connection connection = connections.get(request.origin);
+    if (connection == null) {
+      return request.startedNanos + waitNanos;
+    }
+    long sinceNanos =
+        Math.max(
+            request.startedNanos, request.isStreamed ? connection.progressNanos : Long.MIN_VALUE);
+    return connection.who.isTranslated()
+        ? link.deadlineNanos(peer, sinceNanos, waitNanos)
+        : sinceNanos + waitNanos;
   }
 
   /** The {@link Principal#quotaKey} of a client's request. */

@@ -5,6 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -44,7 +45,9 @@ public final class AnswerOrder {
       keep(connection, to, bytes);
       return;
     }
-    if (clock.nowNanos() - admission.timeoutStartNanos(to) >= Timing.LATE_ANSWER_NANOS
+    if (clock.nowNanos() - to.startedNanos >= Timing.LATE_ANSWER_NANOS
+        && clock.nowNanos()
+            >= admission.deadlineNanos(to, Outbox.ANY_PEER, Timing.LATE_ANSWER_NANOS)
         && to.command != ClientCommand.LONG_READ) {
       close(connection.id);
       return;

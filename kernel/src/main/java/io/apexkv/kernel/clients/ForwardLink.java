@@ -60,6 +60,11 @@ public final class ForwardLink {
     return boots.get(peer) != 0;
   }
 
+  /** See {@link Outbox#requestDeadlineNanos}. */
+  public long deadlineNanos(int peer, long sinceNanos, long timeoutNanos) {
+    return outbox.requestDeadlineNanos(peer, sinceNanos, timeoutNanos);
+  }
+
   /** Whether a frame of so many bytes would be sent now, either way. */
   public boolean hasRoom(int peer, int length) {
     return outbox.roomBesideRaft(peer) >= Forward.FIXED_BYTES + length

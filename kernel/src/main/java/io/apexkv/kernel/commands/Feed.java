@@ -3,6 +3,7 @@ package io.apexkv.kernel.commands;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.txn.StepCalls;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.watch.WatchCursor;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -19,7 +20,7 @@ final class Feed implements Watch {
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
   private static final int ROWS = PAYLOAD + WatchFrames.HEAD_BYTES;
 
-  /** The feed times out after this many rounds without a poll. */
+  /** The feed times out after this many rounds without a poll, unless the link is slow. */
   private static final int MAX_IDLE_ROUNDS = 10;
 
   private final Slot slot;
@@ -64,11 +65,13 @@ final class Feed implements Watch {
   }
 
   /** Tells a waiting poll the progress; false if the peer has stopped polling. */
-  boolean endRound() {
+  boolean endRound(long nowNanos, long roundNanos, StepCalls calls) {
     if (hasPoll) {
       answer(0);
     }
-    return ++idleRounds <= MAX_IDLE_ROUNDS;
+    long polledNanos = nowNanos - idleRounds++ * roundNanos;
+    return nowNanos
+        < calls.deadlineNanos((int) -slot.origin(), polledNanos, MAX_IDLE_ROUNDS * roundNanos);
   }
 
   private void answer(int rowsBytes) {

@@ -429,7 +429,7 @@ public final class WatchService implements CommandHandler {
             relayed.poll();
             needRound();
           }
-          case Feed feed when feed.endRound() -> needRound();
+          case Feed feed when feed.endRound(clock.nowNanos(), roundNanos, calls) -> needRound();
           case Feed abandoned -> remove(abandoned);
         }
       }

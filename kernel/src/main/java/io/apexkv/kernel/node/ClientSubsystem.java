@@ -33,7 +33,7 @@ final class ClientSubsystem {
     KernelClock clock = node.clock();
     link = new ForwardLink(config, raft.outbox);
     replies = new ReplyQueue(config.memory(), pools.replyChunks());
-    admission = new Admission(config, clock, pools, replies);
+    admission = new Admission(config, clock, pools, replies, link);
     forwardAnswers = new ForwardAnswers(link, config.memory());
     kept = new KeptFrames(config.memory(), pools.keptChunks());
     order = new AnswerOrder(clock, admission, replies, kept);

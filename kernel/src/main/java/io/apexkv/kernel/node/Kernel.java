@@ -250,6 +250,11 @@ public final class Kernel implements Inputs {
   }
 
   @Override
+  public void receiving(long nowNanos, int peer, int bytes, long nanos) {
+    peers.receiving(nowNanos, peer, bytes, nanos);
+  }
+
+  @Override
   public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     if (life.isRecovered()) {
       peers.links.message(peer, buffer, offset, length);

@@ -85,6 +85,13 @@ final class PeerEvents implements PeerListener {
     links.tick(nowNanos, servers);
   }
 
+  void receiving(long nowNanos, int peer, int bytes, long nanos) {
+    if (links.receiving(nowNanos, peer, bytes, nanos)) {
+      cluster.gossip.heard(nowNanos, peer);
+      raft.groups.answerLeader(peer);
+    }
+  }
+
   @Override
   public void connected(int peer, long bootId, boolean wasRelayed) {
     MemoryPools pools = node.pools();

@@ -40,6 +40,9 @@ public final class Outbox {
   /** What {@link #begin} answers if there is no room. */
   public static final int NO_ROOM = -1;
 
+  /** Stands for all peers, in a wait for several. */
+  public static final int ANY_PEER = -1;
+
   /** Room that large frames leave to heartbeats, votes and answers. */
   public static final int SMALL_MESSAGES_BYTES = 2048;
 
@@ -69,6 +72,7 @@ public final class Outbox {
 
     boolean wasUsed;
     @Nullable Tunnel tunnel;
+    Congestion congestion = new Congestion();
 
     /** Filled from 0 to {@code used}, never beyond the credit. */
     @Nullable ByteBuffer chunk;
@@ -278,6 +282,39 @@ public final class Outbox {
         : slot.isStale ? unknown : slot;
   }
 
+  /** That of the host's connection with a peer. */
+  Congestion congestion(int peer) {
+    return slotOf(peer).congestion;
+  }
+
+  /**
+   * Until when {@link Congestion} postpones the timeout of a wait for a peer's frame, or for its
+   * answer to one; {@link Long#MIN_VALUE} if it does not.
+   */
+  public long postponedNanos(int peer, long sinceNanos, long timeoutNanos) {
+    return postpone(peer, sinceNanos, timeoutNanos, /* isOneTrip= */ true);
+  }
+
+  /** The deadline of a client's request, whose value may cross a slow link several times. */
+  public long requestDeadlineNanos(int peer, long sinceNanos, long timeoutNanos) {
+    return Math.max(
+        sinceNanos + timeoutNanos,
+        postpone(peer, sinceNanos, timeoutNanos, /* isOneTrip= */ false));
+  }
+
+  private long postpone(int peer, long sinceNanos, long timeoutNanos, boolean isOneTrip) {
+    long untilNanos = Congestion.NEVER;
+    for (int i = 0; i < peers.length; i++) {
+      if (peers[i] == peer || peer == ANY_PEER) {
+        Slot carrier = carrierOf(slots.get(i));
+        boolean isRelayed = carrier != slots.get(i);
+        long nanos = carrier.congestion.postpone(sinceNanos, timeoutNanos, isRelayed, isOneTrip);
+        untilNanos = Math.max(untilNanos, nanos);
+      }
+    }
+    return untilNanos;
+  }
+
   /** Bytes of body that one frame to this peer may have now; negative if not even a header fits. */
   public int room(int peer) {
     Slot slot = slotOf(peer);
@@ -425,6 +462,7 @@ public final class Outbox {
   private static void reset(Slot slot, boolean isUp) {
     slot.isUp = isUp;
     slot.isStale = false;
+    slot.congestion = new Congestion();
     slot.creditBytes = 0;
     slot.used = 0;
   }

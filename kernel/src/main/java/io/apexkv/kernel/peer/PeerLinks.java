@@ -81,6 +81,9 @@ public final class PeerLinks implements PeerReceiver {
 
   private boolean needsTimer;
 
+  /** Until when a tunnel through this node may be waiting for a slow link. */
+  private long relaysUntilNanos = Long.MIN_VALUE;
+
   public PeerLinks(
       Config config,
       long seed,
@@ -143,6 +146,32 @@ public final class PeerLinks implements PeerReceiver {
     }
   }
 
+  /** Takes {@link io.apexkv.kernel.Inputs#receiving}. Returns whether it has found congestion. */
+  public boolean receiving(long nowNanos, int peer, int bytes, long nanos) {
+    if (!outbox.isDirect(peer)
+        || !outbox
+            .congestion(peer)
+            .received(nowNanos, bytes, nanos, timing.electionTimeoutNanos())) {
+      return false;
+    }
+    link(peer).silentTicks = 0;
+    congested(nowNanos, peer, RelayHeader.CONGESTED);
+    return true;
+  }
+
+  /** Times a round trip. The far ends of tunnels can't see the congestion, so they are told. */
+  private void congested(long nowNanos, int peer, long report) {
+    outbox.congestion(peer).congestedNanos = nowNanos;
+    for (int each : outbox.peers()) {
+      if (each == peer || nowNanos < relaysUntilNanos) {
+        long token = each == peer ? nowNanos : Congestion.NEVER;
+        long received = each == peer ? report : RelayHeader.RELAY_CONGESTED;
+        outbox.relay(
+            each, new RelayHeader(RelayHeader.PING, node, each, token, 0, 0, received), EMPTY);
+      }
+    }
+  }
+
   public boolean isTickDue(long nowNanos) {
     return nowNanos >= nextTickNanos;
   }
@@ -154,7 +183,7 @@ public final class PeerLinks implements PeerReceiver {
     graceNanos = Math.max(0, graceNanos - tickNanos);
     needsTimer = false;
     for (int i = links.first(); i >= 0; i = links.next(i)) {
-      maintain(links.valueAt(i));
+      maintain(nowNanos, tickNanos, links.valueAt(i));
     }
     for (int i = 0; i < servers.size(); i++) {
       int peer = servers.get(i).node();
@@ -169,12 +198,18 @@ public final class PeerLinks implements PeerReceiver {
     return needsTimer ? nextTickNanos : Long.MAX_VALUE;
   }
 
-  private void maintain(Link link) {
+  private void maintain(long nowNanos, long tickNanos, Link link) {
     if (link.opening != null && ++link.opening.silentTicks >= TUNNEL_TIMEOUT_TICKS) {
       link.opening = null;
     }
     Tunnel tunnel = link.tunnel;
-    if (tunnel != null && ++tunnel.silentTicks >= TUNNEL_TIMEOUT_TICKS) {
+    if (tunnel != null
+        && ++tunnel.silentTicks >= TUNNEL_TIMEOUT_TICKS
+        && nowNanos
+            >= outbox.postponedNanos(
+                link.peer,
+                nowNanos - tunnel.silentTicks * tickNanos,
+                TUNNEL_TIMEOUT_TICKS * tickNanos)) {
       abort(link);
     } else if (tunnel != null) {
       needsTimer = true;
@@ -235,12 +270,13 @@ public final class PeerLinks implements PeerReceiver {
       return FrameError.SENDER;
     }
     if (header.target() != node) {
+      relaysUntilNanos = nowNanos + Congestion.MAX_WAIT_NANOS;
       outbox.relay(header.target(), header, payload);
       return null;
     }
     switch (header.type()) {
-      case RelayHeader.PING -> sendProbe(RelayHeader.PONG, peer, header.originToken());
-      case RelayHeader.PONG -> onPong(link(peer).tunnel, header);
+      case RelayHeader.PING -> onPing(nowNanos, peer, header);
+      case RelayHeader.PONG -> onPong(nowNanos, peer, header);
       case RelayHeader.OPEN, RelayHeader.ACCEPT -> onHandshake(peer, header, payload);
       case RelayHeader.DATA, RelayHeader.FIN -> onTunnelFrame(header, payload);
       default -> {
@@ -250,7 +286,18 @@ public final class PeerLinks implements PeerReceiver {
     return null;
   }
 
-  private void onPong(@Nullable Tunnel tunnel, RelayHeader header) {
+  private void onPing(long nowNanos, int peer, RelayHeader header) {
+    sendProbe(RelayHeader.PONG, peer, header.originToken());
+    if (header.received() == RelayHeader.CONGESTED && outbox.isDirect(peer)) {
+      congested(nowNanos, peer, 0);
+    } else if (header.received() == RelayHeader.RELAY_CONGESTED && outbox.isDirect(peer)) {
+      outbox.congestion(peer).relayedNanos = nowNanos;
+    }
+  }
+
+  private void onPong(long nowNanos, int peer, RelayHeader header) {
+    outbox.congestion(peer).echoed(nowNanos, header.targetToken(), timing.electionTimeoutNanos());
+    Tunnel tunnel = link(peer).tunnel;
     if (tunnel != null && header.targetToken() == tunnel.token) {
       tunnel.isDraining = true;
       send(tunnel, RelayHeader.FIN);

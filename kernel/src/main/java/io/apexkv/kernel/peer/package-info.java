@@ -8,6 +8,7 @@
  *       begins here. A {@link io.apexkv.kernel.peer.PeerGate} may keep all frames of a server out.
  *   <li>{@link io.apexkv.kernel.peer.Outbox}: where all write their frames, and how these leave.
  *   <li>{@link io.apexkv.kernel.peer.PeerLinks}: replaces a broken link with a tunnel.
+ *   <li>{@link io.apexkv.kernel.peer.Congestion}: postpones timeouts while a link is slow.
  * </ul>
  *
  * <p>Forwards and their answers keep their order. So none is written while a tunnel drains, and a

@@ -3,6 +3,7 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.quorum.storage.RegisterOp;
 import io.apexkv.kernel.quorum.storage.Stamp;
 
@@ -24,8 +25,11 @@ final class CallPlan {
   private final KernelClock clock;
   private final StampClock stamps;
   private final Neighbours neighbours;
+  private final RowWriter out;
 
-  CallPlan(Timing timing, KernelClock clock, StampClock stamps, Neighbours neighbours) {
+  CallPlan(
+      Timing timing, KernelClock clock, StampClock stamps, Neighbours neighbours, RowWriter out) {
+    this.out = out;
     this.neighbours = neighbours;
     this.timing = timing;
     this.clock = clock;
@@ -46,10 +50,10 @@ final class CallPlan {
     long copies = lists.copies(partition) & lists.reachable;
     long standIns = call.standIns.answered;
     if (mayStandIn(call, lists)) {
-      boolean isOverdue = ageNanos >= timing.overdueNanos();
+      boolean isOverdue = isOverdue(call.runsSinceNanos);
       long trusted = call.copies.answered | call.rejecting | (isOverdue ? 0 : copies);
       // A stand-in can be overdue too.
-      int spare = ageNanos >= 2 * timing.overdueNanos() ? 1 : 0;
+      int spare = isOverdue && ageNanos >= 2 * timing.overdueNanos() ? 1 : 0;
       standIns |= lists.standIns(partition, trusted, needed + spare);
     }
     if (!lists.isMet(partition, copies | call.copies.answered, standIns, needed)) {
@@ -80,6 +84,10 @@ final class CallPlan {
             || Stamp.isAhead(call.time, stamps.millis()));
   }
 
+  boolean isOverdue(long sinceNanos) {
+    return out.isOverdue(clock.nowNanos(), Outbox.ANY_PEER, sinceNanos, timing.overdueNanos());
+  }
+
   private static boolean mayStandIn(QuorumCall call, PreferenceLists lists) {
     return lists.keyspace.settings().isSloppy()
         && (call.kind == RegisterOp.Kind.WRITE || call.kind == RegisterOp.Kind.READ);
@@ -91,8 +99,8 @@ final class CallPlan {
       call.retryAtNanos = clock.nowNanos() + Math.min(ageNanos, timing.overdueNanos()) + 1;
       again |= call.copies.refused | call.standIns.refused;
     }
-    if (clock.nowNanos() >= call.resendAtNanos) {
-      call.resendAtNanos = clock.nowNanos() + timing.overdueNanos();
+    if (isOverdue(call.askedNanos)) {
+      call.askedNanos = clock.nowNanos();
       again |= ~lists.self; // its own log loses nothing
     }
     call.copies.forget(again);

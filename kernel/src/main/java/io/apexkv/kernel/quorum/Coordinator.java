@@ -313,7 +313,7 @@ final class Coordinator implements Copies.AnswerSink {
     if (call.id == 0) {
       call.runsSinceNanos = clock.nowNanos();
       call.retryAtNanos = clock.nowNanos() + 1;
-      call.resendAtNanos = clock.nowNanos() + timing.overdueNanos();
+      call.askedNanos = clock.nowNanos();
     }
     if (lists != call.lists) {
       call.restart(lists);
@@ -327,10 +327,11 @@ final class Coordinator implements Copies.AnswerSink {
       return;
     }
     boolean isHopeless = plan.ask(call, lists) ? isRejected(call, lists) : isHopeless(call, lists);
-    boolean isLate = isHopeless || clock.nowNanos() - call.runsSinceNanos >= timing.overdueNanos();
+    boolean isLate = isHopeless || plan.isOverdue(call.runsSinceNanos);
     if (isLate && call.kind == RegisterOp.Kind.REPAIR && lists.keyspace.settings().isSloppy()) {
       succeed(call, true);
-    } else if (isHopeless || ageNanos >= timing.patienceNanos()) {
+    } else if (isHopeless
+        || out.isExpired(clock.nowNanos(), call.beganNanos, timing.patienceNanos())) {
       boolean reachesEnough = Long.bitCount(lists.reachable) >= lists.keyspace.settings().write();
       boolean isClock = reachesEnough && plan.isStampInDoubt(call, lists);
       fail(call, isClock ? CallErrors.WRONG_CLOCK : CallErrors.noQuorum(call, lists));

@@ -76,12 +76,12 @@ final class Neighbours {
   @Nullable
   KeyspaceReport reportOf(int server) {
     Heard last = heard.get(server);
-    return last != null && isRecent(last) ? last.report() : null;
+    return last != null && isRecent(server, last) ? last.report() : null;
   }
 
-  private boolean isRecent(Heard last) {
-    return clock.nowNanos() - last.atNanos()
-        < AWAY_TIMEOUTS * config.timing().electionTimeoutNanos();
+  private boolean isRecent(int server, Heard last) {
+    long timeoutNanos = AWAY_TIMEOUTS * config.timing().electionTimeoutNanos();
+    return !out.isOverdue(clock.nowNanos(), server, last.atNanos(), timeoutNanos);
   }
 
   /** The servers that serve a keyspace, and are not away. */
@@ -138,7 +138,7 @@ final class Neighbours {
   }
 
   private boolean isOther(long server, Heard last) {
-    return server != config.node() && isRecent(last);
+    return server != config.node() && isRecent((int) server, last);
   }
 
   private long aheadMillis(Heard last) {

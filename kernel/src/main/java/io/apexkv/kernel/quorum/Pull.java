@@ -317,7 +317,7 @@ final class Pull {
   /** Asks the next question when its time has come. */
   State goOn(PreferenceLists lists, Shelf shelf) {
     long patienceNanos = Timing.OVERDUE_TIMEOUTS * config.timing().electionTimeoutNanos();
-    if (state == State.ASKED && clock.nowNanos() - askedNanos >= patienceNanos) {
+    if (state == State.ASKED && out.isOverdue(clock.nowNanos(), peer, askedNanos, patienceNanos)) {
       state = State.FAILED;
     }
     if (state != State.STORING || lookups > 0 || log.appliedIndex() < lastIndex) {

@@ -79,7 +79,7 @@ final class QuorumCall {
   /** When it asks those again that have refused, and those that have not answered. */
   long retryAtNanos;
 
-  long resendAtNanos;
+  long askedNanos;
 
   /** See {@link KeyLanes}; null if it has no order with other calls. */
   KeyLanes.@Nullable Lane lane;

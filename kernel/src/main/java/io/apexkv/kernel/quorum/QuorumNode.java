@@ -104,7 +104,7 @@ public final class QuorumNode {
     tombstones = new TombstoneAdmission(config.limits(), log, registers);
     out = new RowWriter(config, outbox);
     neighbours = new Neighbours(config, clock, stamps, copyMap, out);
-    CallPlan plan = new CallPlan(config.timing(), clock, stamps, neighbours);
+    CallPlan plan = new CallPlan(config.timing(), clock, stamps, neighbours, out);
     Function<Copies.AnswerSink, Copies> copies =
         own -> new Copies(config, stamps, copyMap, log, tombstones, registers, out, scratch, own);
     coordinator =

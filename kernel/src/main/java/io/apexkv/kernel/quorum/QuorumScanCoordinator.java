@@ -211,7 +211,7 @@ final class QuorumScanCoordinator {
   }
 
   private boolean isLate(Page page) {
-    return clock.nowNanos() - page.beganNanos >= config.timing().patienceNanos();
+    return out.isExpired(clock.nowNanos(), page.beganNanos, config.timing().patienceNanos());
   }
 
   void audit() {

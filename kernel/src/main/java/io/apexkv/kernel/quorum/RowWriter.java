@@ -46,6 +46,18 @@ final class RowWriter {
     return outbox.isUp(server);
   }
 
+  /** Whether a wait for a frame has timed out; see {@link Outbox#postponedNanos}. */
+  boolean isOverdue(long nowNanos, int server, long sinceNanos, long timeoutNanos) {
+    return nowNanos - sinceNanos >= timeoutNanos
+        && nowNanos >= outbox.postponedNanos(server, sinceNanos, timeoutNanos);
+  }
+
+  /** Whether a client's request has timed out; see {@link Outbox#requestDeadlineNanos}. */
+  boolean isExpired(long nowNanos, long sinceNanos, long timeoutNanos) {
+    return nowNanos - sinceNanos >= timeoutNanos
+        && nowNanos >= outbox.requestDeadlineNanos(Outbox.ANY_PEER, sinceNanos, timeoutNanos);
+  }
+
   /** Rows may follow, and then {@link #end} must. */
   void begin(int toPeer, int frameKind) {
     peer = toPeer;

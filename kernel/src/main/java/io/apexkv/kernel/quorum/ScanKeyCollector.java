@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.wire.PeerFrame;
 
 /**
@@ -28,7 +29,7 @@ final class ScanKeyCollector {
   /** The servers that have refused. They are asked again at the next tick. */
   private long refused;
 
-  private long resendAtNanos;
+  private long askedNanos;
 
   /**
    * @param maxValueBytes the approximate limit on the total size of the values
@@ -57,7 +58,7 @@ final class ScanKeyCollector {
         new KeyListFrames.Request(
             out.nextId(), keyspace.id(), keyspace.epoch(), range, maxKeys, shareBytes);
     window = new KeyWindow(range, maxKeys, config.memory().chunkBytes());
-    resendAtNanos = clock.nowNanos() + config.timing().overdueNanos();
+    askedNanos = clock.nowNanos();
   }
 
   /** The preference lists that the server bit sets refer to. */
@@ -81,8 +82,9 @@ final class ScanKeyCollector {
   void tick() {
     asked &= lists.reachable & ~refused;
     refused = 0;
-    if (clock.nowNanos() >= resendAtNanos) {
-      resendAtNanos = clock.nowNanos() + config.timing().overdueNanos();
+    if (out.isOverdue(
+        clock.nowNanos(), Outbox.ANY_PEER, askedNanos, config.timing().overdueNanos())) {
+      askedNanos = clock.nowNanos();
       asked = 0;
     }
     asked |= answered;

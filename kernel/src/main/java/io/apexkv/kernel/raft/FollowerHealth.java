@@ -1,9 +1,14 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.peer.Outbox;
+
 /** What a leader has heard from one follower in this term, apart from the state of its log. */
 final class FollowerHealth {
 
   private long heardNanos;
+
+  /** Its silence until then may be due to a slow link. */
+  private long excusedNanos = Long.MIN_VALUE;
 
   // What its last answer to a heartbeat said. Until then it has room, and cannot take over.
   private int memoryLevel;
@@ -30,6 +35,18 @@ final class FollowerHealth {
   /** The leader could neither ask nor listen for so long, so that time is no silence. */
   void missed(long nowNanos, long missedNanos) {
     heardNanos = Math.min(nowNanos, heardNanos + missedNanos);
+  }
+
+  void postpone(Outbox outbox, int node, long timeoutNanos) {
+    long untilNanos = outbox.postponedNanos(node, heardNanos, timeoutNanos);
+    if (untilNanos > aliveNanos() + timeoutNanos) {
+      excusedNanos = untilNanos - timeoutNanos;
+    }
+  }
+
+  /** When it was last heard, or its link was last congested. */
+  long aliveNanos() {
+    return Math.max(heardNanos, excusedNanos);
   }
 
   /** Takes an answer to a heartbeat. Returns whether it differs from the last one. */

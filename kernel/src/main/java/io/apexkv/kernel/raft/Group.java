@@ -387,13 +387,14 @@ public final class Group {
   void onTime(long nowNanos) {
     transfer.onTime(nowNanos);
     if (standing.isLeader()) {
+      replication.postponeTimeouts();
       if (nowNanos >= leadership.quorumLostAtNanos(nowNanos)) {
         listener.trace(Trace.QUORUM_LOST, group, hardState.term(), 0);
         standing.becomeFollower(nowNanos, null);
       } else {
         replication.onTime(nowNanos);
       }
-    } else if (nowNanos >= standing.electionAtNanos()) {
+    } else if (nowNanos >= standing.electionAtNanos() && !standing.postponeElection(nowNanos)) {
       elections.campaign(nowNanos);
     }
     stepped();
@@ -436,8 +437,8 @@ public final class Group {
     onConnection(other);
   }
 
-  /** What heartbeats say of this node's memory has changed: leaders hear it at once. */
-  void onMemory() {
+  /** The leader gets an answer to a heartbeat at once, without asking. */
+  void answerLeader() {
     heartbeats.oweLeaderAnAnswer();
     activity.happened();
   }

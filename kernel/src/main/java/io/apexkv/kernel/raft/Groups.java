@@ -272,6 +272,16 @@ public final class Groups implements PeerReceiver {
     }
   }
 
+  /** A peer's heartbeats wait on a slow link. The groups that follow it answer without them. */
+  public void answerLeader(int peer) {
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      if (groups.at(place).leaderNode() == peer) {
+        groups.at(place).answerLeader();
+      }
+    }
+  }
+
   /** The connection to a peer is gone. */
   public void peerDown(long nowNanos, int peer) {
 
@@ -366,7 +376,7 @@ public final class Groups implements PeerReceiver {
       long sinceNanos = nowNanos - SILENT_TIMEOUTS * node.config().timing().electionTimeoutNanos();
       for (Replica follower : group.replicas().followers()) {
         long index = follower.progress.assumedIndex();
-        boolean answers = outbox.isUp(follower.node()) && follower.health.heardNanos() > sinceNanos;
+        boolean answers = outbox.isUp(follower.node()) && follower.health.aliveNanos() > sinceNanos;
         if (answers && index + 1 >= group.log().firstIndex()) {
           lowest = Math.min(lowest, index);
         }

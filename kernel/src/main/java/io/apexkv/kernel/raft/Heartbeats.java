@@ -61,7 +61,7 @@ final class Heartbeats {
       memoryIsShort = isShort;
       GroupSet all = groups.all();
       for (int place = all.first(); place >= 0; place = all.next(place)) {
-        groups.at(place).onMemory();
+        groups.at(place).answerLeader();
       }
     }
   }

@@ -3,6 +3,7 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.raft.log.LogSink;
 import io.apexkv.kernel.raft.log.RaftLog;
@@ -29,6 +30,7 @@ final class LogHoleFiller {
   private final RaftLogHoles holes;
   private final LogClock clock;
   private final DiskRoom diskSpace;
+  private final Outbox outbox;
   private final long electionTimeoutNanos;
 
   private @Nullable Fill fill;
@@ -38,6 +40,9 @@ final class LogHoleFiller {
 
   private long askAtNanos = Long.MIN_VALUE;
 
+  /** When the unanswered request was sent, if there is one. */
+  private long askedNanos = Long.MIN_VALUE;
+
   LogHoleFiller(long group, RaftNode node, Replicas replicas, RaftLog log, LogClock clock) {
     this.group = group;
     this.replicas = replicas;
@@ -45,6 +50,7 @@ final class LogHoleFiller {
     this.clock = clock;
     holes = log.holes();
     diskSpace = node.room();
+    outbox = node.outbox();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
   }
 
@@ -57,8 +63,13 @@ final class LogHoleFiller {
     if (holes.isEmpty()) {
       return;
     }
+    askAtNanos =
+        Math.max(
+            askAtNanos,
+            outbox.postponedNanos(Outbox.ANY_PEER, askedNanos, electionTimeoutNanos / 2));
     boolean isDue = nowNanos >= askAtNanos;
     if (isDue) {
+      askedNanos = nowNanos;
       askAtNanos = nowNanos + electionTimeoutNanos / 2;
     }
     for (Replica other : replicas.others()) {
@@ -122,5 +133,6 @@ final class LogHoleFiller {
     fill = null;
     stagedCount = 0;
     askAtNanos = nowNanos;
+    askedNanos = Long.MIN_VALUE;
   }
 }

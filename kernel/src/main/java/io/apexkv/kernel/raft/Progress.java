@@ -3,6 +3,7 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.peer.Outbox;
 
 /**
  * What a leader knows of one follower's log, and what it has under way to it (etcd's tracker).
@@ -69,6 +70,8 @@ final class Progress {
 
   /** When to give up waiting for an answer, if one is awaited. */
   private long retryAtNanos = TimerQueue.NONE;
+
+  private long awaitsSinceNanos;
 
   /** The term in which a read of entries for this follower began, while it is in flight. */
   private long readingTerm = NO_READ;
@@ -151,15 +154,26 @@ final class Progress {
       nextIndex = last + 1;
     }
     if (retryAtNanos == TimerQueue.NONE) {
-      retryAtNanos = nowNanos + retryNanos;
+      awaitAnswer(nowNanos);
     }
+  }
+
+  private void awaitAnswer(long nowNanos) {
+    awaitsSinceNanos = nowNanos;
+    retryAtNanos = nowNanos + retryNanos;
+  }
+
+  /** Entries that are still crossing a slow link are not sent again. */
+  void postponeRetry(Outbox outbox, int node) {
+    retryAtNanos =
+        Math.max(retryAtNanos, outbox.postponedNanos(node, awaitsSinceNanos, retryNanos));
   }
 
   /** A snapshot was offered, since the next entries are gone; it is offered until it is there. */
   void offered(long nowNanos) {
     moveTo(State.SNAPSHOT);
     rewindTo(nextIndex);
-    retryAtNanos = nowNanos + retryNanos;
+    awaitAnswer(nowNanos);
   }
 
   /** An accepting answer. */
@@ -175,7 +189,7 @@ final class Progress {
     if (inflights.isEmpty()) {
       retryAtNanos = TimerQueue.NONE;
     } else if (moved) {
-      retryAtNanos = nowNanos + retryNanos;
+      awaitAnswer(nowNanos);
     }
   }
 

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Replica.Owed;
 import io.apexkv.kernel.raft.log.LogReads;
 import io.apexkv.kernel.raft.log.RaftLog;
@@ -29,6 +30,7 @@ final class Replication {
   private final LogReads reads;
   private final RaftListener listener;
   private final SnapshotTransfer transfer;
+  private final Outbox outbox;
   private final int appendBytes;
   private final long electionTimeoutNanos;
 
@@ -47,6 +49,7 @@ final class Replication {
     reads = node.reads();
     listener = node.listener();
     transfer = node.transfer();
+    outbox = node.outbox();
     appendBytes = node.config().limits().appendBytes();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     mostLagBytes = node.config().limits().walSegmentBytes() / 16;
@@ -87,7 +90,15 @@ final class Replication {
   /** When a majority was last heard, this replica included (CheckQuorum; thesis, 6.2). */
   long majorityHeardNanos(long nowNanos) {
     replicas.self().health.heard(nowNanos);
-    return replicas.voters().reachedByMajority(voter -> voter.health.heardNanos());
+    return replicas.voters().reachedByMajority(voter -> voter.health.aliveNanos());
+  }
+
+  /** Answers that may be waiting on a slow link are not missing. */
+  void postponeTimeouts() {
+    for (Replica follower : replicas.followers()) {
+      follower.health.postpone(outbox, follower.node(), electionTimeoutNanos);
+      follower.progress.postponeRetry(outbox, follower.node());
+    }
   }
 
   /** Whether a majority, as far as this leader was told, has less memory than enough. */

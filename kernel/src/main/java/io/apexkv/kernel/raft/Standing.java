@@ -6,6 +6,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.log.Configurations;
 import io.apexkv.kernel.raft.log.RaftLog;
 import io.apexkv.kernel.wire.LastCampaign;
@@ -34,6 +35,7 @@ final class Standing {
   private final long seed;
   private final long electionTimeoutNanos;
   private final RaftListener listener;
+  private final Outbox outbox;
   private final Changes changes;
   private final Reluctance reluctance;
   private final Doubt doubt;
@@ -79,6 +81,7 @@ final class Standing {
     seed = node.seed();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     listener = node.listener();
+    outbox = node.outbox();
     mayHavePromised = node.config().timing().readLeases() != ReadLeaseMode.NONE;
     reluctance = new Reluctance(node.room(), node.memory());
     doubt = new Doubt(group, hardState, log, listener);
@@ -204,7 +207,21 @@ final class Standing {
   }
 
   private boolean hearsLeader(long nowNanos) {
-    return leader != null && nowNanos - leaderHeardNanos < electionTimeoutNanos;
+    return leader != null
+        && (nowNanos - leaderHeardNanos < electionTimeoutNanos
+            || nowNanos
+                < outbox.postponedNanos(leader.node(), leaderHeardNanos, electionTimeoutNanos));
+  }
+
+  /** The election timer has fired. True if heartbeats or votes may be waiting on a slow link. */
+  boolean postponeElection(long nowNanos) {
+    if (leader != null || role == Role.CANDIDATE) {
+      int peer = leader == null ? Outbox.ANY_PEER : leader.node();
+      long sinceNanos = leader == null ? lastCampaign.beganNanos() : leaderHeardNanos;
+      electionAtNanos =
+          Math.max(electionAtNanos, outbox.postponedNanos(peer, sinceNanos, waitNanos()));
+    }
+    return nowNanos < electionAtNanos;
   }
 
   /** That is all which a node without a vote sees of a hand-over. */

@@ -306,14 +306,15 @@ public final class Forwards implements RequestRerouter {
         deadline = Math.min(deadline, groups.group(line.group).oldLeaderAnswersUntilNanos());
       }
       if (first != null) {
-        deadline = Math.min(deadline, deadlineNanos(first));
+        deadline = Math.min(deadline, deadlineNanos(line, first));
       }
     }
     return deadline;
   }
 
-  private long deadlineNanos(ForwardedRequest forward) {
-    return admission.timeoutStartNanos(forward.request) + patienceNanos;
+  private long deadlineNanos(ForwardLine line, ForwardedRequest forward) {
+    return admission.deadlineNanos(
+        forward.request, isReachable(line) ? line.leader : 0, patienceNanos);
   }
 
   private boolean isServedHere(ForwardLine line) {
@@ -410,7 +411,7 @@ public final class Forwards implements RequestRerouter {
 
   private void expire(ForwardLine line) {
     ForwardedRequest first = line.first();
-    while (first != null && deadlineNanos(first) <= clock.nowNanos()) {
+    while (first != null && deadlineNanos(line, first) <= clock.nowNanos()) {
       line.removeFirst();
       line.hasTimedOut = true;
       outageNanos = clock.nowNanos() - patienceNanos / 2;

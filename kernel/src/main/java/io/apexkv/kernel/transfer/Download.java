@@ -47,6 +47,7 @@ final class Download {
   /** The retry timeout. It backs off, because repeated pieces would saturate a slow link. */
   private long waitNanos;
 
+  private long askedNanos = Long.MIN_VALUE;
   private long askAgainAtNanos;
 
   Download(Link link, Origin origin, SnapshotWriter writer, long nowNanos) {
@@ -80,7 +81,9 @@ final class Download {
   }
 
   boolean isSilent(long nowNanos) {
-    return nowNanos - heardNanos >= SILENCE_TIMEOUTS * electionTimeoutNanos;
+    long timeoutNanos = SILENCE_TIMEOUTS * electionTimeoutNanos;
+    return nowNanos - heardNanos >= timeoutNanos
+        && nowNanos >= link.outbox().postponedNanos(origin.server(), heardNanos, timeoutNanos);
   }
 
   /** Whether a valid PIECE is of this file. */
@@ -119,6 +122,9 @@ final class Download {
 
   /** Requests as much as the writer can buffer, and retries overdue pieces. */
   void ask(long nowNanos) {
+    askAgainAtNanos =
+        Math.max(
+            askAgainAtNanos, link.outbox().postponedNanos(origin.server(), askedNanos, waitNanos));
     if (nowNanos >= askAgainAtNanos) {
       if (receivedBytes > 0) {
         link.traces().add(Trace.FETCH_RESUMED, origin.group(), origin.server(), receivedBytes);
@@ -136,6 +142,7 @@ final class Download {
         return;
       }
       askedBytes += bytes;
+      askedNanos = nowNanos;
     }
   }
 

@@ -45,7 +45,7 @@ public final class StepCalls {
   }
 
   private record Call(
-      long group, int leader, long term, long deadlineNanos, Consumer<Reply> callback) {}
+      long group, int leader, long term, long sentNanos, Consumer<Reply> callback) {}
 
   /** The group of a call that is for a server. */
   private static final long NO_GROUP = -1;
@@ -77,6 +77,11 @@ public final class StepCalls {
     return leader == link.node() || link.isConnected(leader);
   }
 
+  /** See {@link ForwardLink#deadlineNanos}. */
+  public long deadlineNanos(int peer, long sinceNanos, long waitNanos) {
+    return link.deadlineNanos(peer, sinceNanos, waitNanos);
+  }
+
   /** A number that this node has never used, also in earlier boots. */
   public long newId() {
     return link.takeNumber();
@@ -85,13 +90,7 @@ public final class StepCalls {
   public void send(ByteBuffer frame, Consumer<Reply> callback) {
     long group = frame.getLong(ClientFrame.HEADER_BYTES);
     Group raft = groups.get(group).raft();
-    Call call =
-        new Call(
-            group,
-            raft.leaderNode(),
-            raft.view().term(),
-            clock.nowNanos() + timeoutNanos,
-            callback);
+    Call call = new Call(group, raft.leaderNode(), raft.view().term(), clock.nowNanos(), callback);
     long number = link.takeNumber();
     Check.that(inFlight.put(number, call) == null, "a step has its own number", number);
     if (call.leader == link.node()) {
@@ -106,7 +105,7 @@ public final class StepCalls {
   /** Sends any request to a peer, whatever it leads, with these fields of a forward. */
   public void sendTo(int peer, int stream, long term, ByteBuffer frame, Consumer<Reply> callback) {
     long number = link.takeNumber();
-    inFlight.put(number, new Call(NO_GROUP, peer, term, clock.nowNanos() + timeoutNanos, callback));
+    inFlight.put(number, new Call(NO_GROUP, peer, term, clock.nowNanos(), callback));
     if (!link.forward(peer, number, stream, term, frame, 0, frame.capacity())) {
       end(number, NOT_SENT);
     }
@@ -157,11 +156,12 @@ public final class StepCalls {
   void expire() {
     fail(
         call -> {
+          long deadlineNanos = link.deadlineNanos(call.leader, call.sentNanos, timeoutNanos);
           if (call.group == NO_GROUP) {
-            return clock.nowNanos() >= call.deadlineNanos;
+            return clock.nowNanos() >= deadlineNanos;
           }
           Group raft = groups.get(call.group).raft();
-          return clock.nowNanos() >= call.deadlineNanos
+          return clock.nowNanos() >= deadlineNanos
               || (raft.view().term() != call.term
                   && clock.nowNanos() >= raft.oldLeaderAnswersUntilNanos());
         });

@@ -37,6 +37,12 @@ public record RelayHeader(
   /** The origin sends no more DATA, because the direct link works again. */
   public static final int FIN = 6;
 
+  /** As {@code received} of a PING: frames of its target are arriving slowly. */
+  public static final long CONGESTED = -1;
+
+  /** As {@code received} of a PING: its origin is a relay, and another of its links is slow. */
+  public static final long RELAY_CONGESTED = -2;
+
   public static RelayHeader read(ByteBuffer buffer, int body) {
     ByteBuffer in = buffer.slice(body, BYTES);
     return new RelayHeader(

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.peer.Outbox;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,12 @@ final class AdmissionTest {
   private final KernelClock.Setter time = new KernelClock.Setter();
 
   private final Admission admission =
-      new Admission(TestHost.CONFIG, time.clock(), MemoryPools.of(TestHost.CONFIG), replies);
+      new Admission(
+          TestHost.CONFIG,
+          time.clock(),
+          MemoryPools.of(TestHost.CONFIG),
+          replies,
+          new ForwardLink(TestHost.CONFIG, new Outbox(TestHost.CONFIG)));
 
   private static Request request(long origin, int bytes) {
     Request request = new Request();

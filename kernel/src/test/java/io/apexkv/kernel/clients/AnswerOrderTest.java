@@ -6,6 +6,7 @@ import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.util.List;
@@ -21,7 +22,12 @@ final class AnswerOrderTest {
   private final ReplyQueue replies = new ReplyQueue(memory, 1);
   private final KernelClock clock = new KernelClock.Setter().clock();
   private final Admission admission =
-      new Admission(TestHost.CONFIG, clock, MemoryPools.of(TestHost.CONFIG), replies);
+      new Admission(
+          TestHost.CONFIG,
+          clock,
+          MemoryPools.of(TestHost.CONFIG),
+          replies,
+          new ForwardLink(TestHost.CONFIG, new Outbox(TestHost.CONFIG)));
   private final AnswerOrder order =
       new AnswerOrder(clock, admission, replies, new KeptFrames(memory, 1));
 

@@ -199,6 +199,17 @@ final class RelayedWatchesTest extends OneGroupFixture {
   }
 
   @Test
+  void aFeedWaitsForAPollBehindASlowFrame() {
+    watch("a", NOW, PLENTY).news();
+    cluster.lose(PeerFrame.FORWARD);
+    for (int millis = 0; millis < 3_000; millis++) {
+      leader.kernel.receiving(cluster.now, relay.node, 500, MiniCluster.MILLI);
+      cluster.step();
+    }
+    assertEquals(1, watchesOf(leader));
+  }
+
+  @Test
   void aReplicaWithoutTheHistoryAsksTheLeader() {
     use(new MiniCluster(3, 1));
     relay = cluster.follower(1);

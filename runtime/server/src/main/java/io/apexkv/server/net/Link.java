@@ -349,6 +349,16 @@ final class Link implements Codec.ByteSink {
     return failure;
   }
 
+  /** Received bytes that are not consumed, including an incomplete TLS record. */
+  int unreadBytes() {
+    return in.size() + (tls == null ? 0 : tls.undecryptedBytes());
+  }
+
+  /** The selector reports only a socket with much free space, which a slow link frees late. */
+  void retryWrite() {
+    transport.writeLater(this);
+  }
+
   int pendingBytes() {
     return out.pendingBytes() + (tls == null ? 0 : tls.unsentBytes());
   }

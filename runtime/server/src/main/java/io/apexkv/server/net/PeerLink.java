@@ -53,6 +53,11 @@ final class PeerLink implements ConnectionRole {
 
   private long sentNanos;
 
+  /** What the last delivery has left of an incomplete frame, and when that was. */
+  private int partialBytes;
+
+  private long deliveredNanos;
+
   PeerLink(
       Peers peers,
       Link link,
@@ -119,6 +124,10 @@ final class PeerLink implements ConnectionRole {
               + link.tlsProblem()
               + ")");
     }
+    int newBytes = link.unreadBytes() - partialBytes;
+    if (state == State.UP && partialBytes > 0 && newBytes > 0) {
+      kernel.receiving(nowNanos, known().node, newBytes, nowNanos - deliveredNanos);
+    }
     while (link.role() == this && link.in.size() > 0) {
       ByteBuffer head = link.in.first(PeerFrame.HEADER_BYTES);
       int length = PeerFrame.lengthOf(head, link.in.offset(), link.in.size());
@@ -144,6 +153,8 @@ final class PeerLink implements ConnectionRole {
         link.in.consume(length);
       }
     }
+    partialBytes = link.unreadBytes();
+    deliveredNanos = nowNanos;
     if (link.role() == this && link.isOver()) {
       peers.lost(this, peer, kernel, nowNanos);
     }
@@ -201,6 +212,8 @@ final class PeerLink implements ConnectionRole {
       link.fail("it does not read what we send");
     } else if (unheardNanos != 0 && sentNanos - unheardNanos > bounds.peerSilenceNanos()) {
       link.fail("we keep sending and hear nothing");
+    } else if (link.pendingBytes() > 0) {
+      link.retryWrite();
     }
   }
 

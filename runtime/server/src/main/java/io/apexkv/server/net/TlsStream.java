@@ -256,6 +256,10 @@ final class TlsStream {
     return engine.getSession();
   }
 
+  int undecryptedBytes() {
+    return undecrypted.size();
+  }
+
   /** Encrypted bytes that wait for the socket. */
   int unsentBytes() {
     return unsent.pendingBytes();

@@ -125,6 +125,19 @@ class PeerConnectionsTest {
   }
 
   @Test
+  void theKernelHearsOfAFrameThatArrivesSlowly() throws Exception {
+    try (RawPeer first = connectedAsFirst()) {
+      first.send(ByteBuffer.allocate(164).putInt(0, 64).putInt(64, 1000).array());
+      node.kernel.await("message 1 64 bytes ending 0");
+      first.send(new byte[300]);
+      node.kernel.await("receiving 1 300");
+      first.send(new byte[600]);
+      node.kernel.await("receiving 1 600");
+      node.kernel.await("message 1 1000 bytes ending 0");
+    }
+  }
+
+  @Test
   void whatIsSentArrivesAndItsCreditComesBack() throws Exception {
     try (RawPeer first = connectedAsFirst()) {
       node.kernel.await("up 1 boot 11");

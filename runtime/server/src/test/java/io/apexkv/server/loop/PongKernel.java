@@ -153,6 +153,11 @@ final class PongKernel implements Inputs {
   }
 
   @Override
+  public void receiving(long nowNanos, int peer, int bytes, long nanos) {
+    note("receiving " + peer + " " + bytes);
+  }
+
+  @Override
   public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     note("message " + peer + " " + length + " bytes ending " + buffer.get(offset + length - 1));
   }

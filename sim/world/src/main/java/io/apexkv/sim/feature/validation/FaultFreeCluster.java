@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Three nodes with one partition. Links and disks are far faster than any timer. */
+/** Three nodes. Disks, and links without a bandwidth, are far faster than any timer. */
 final class FaultFreeCluster {
   static final int NODES = 3;
   static final long MILLI = 1_000_000;
@@ -46,9 +46,12 @@ final class FaultFreeCluster {
   final Prng prng;
 
   FaultFreeCluster(Plan parent, SubjectFactory factory, Prng prng) {
+    this(parent, factory, prng, DrillPlans.cluster(NODES, 1, ELECTION_NANOS), 0);
+  }
+
+  FaultFreeCluster(Plan parent, SubjectFactory factory, Prng prng, Cluster cluster, int bandwidth) {
     this.prng = prng;
-    Cluster cluster = DrillPlans.cluster(NODES, 1, ELECTION_NANOS);
-    world = new World(DrillPlans.of(parent, prng.next(), cluster, LINK, DISK, 0), factory);
+    world = new World(DrillPlans.of(parent, prng.next(), cluster, LINK, DISK, bandwidth), factory);
     await("the start", () -> leader() != 0 && world.hasIdentity());
     sleep(2 * ELECTION_NANOS);
   }
@@ -57,7 +60,7 @@ final class FaultFreeCluster {
     return Objects.requireNonNull(world.node(node).subject());
   }
 
-  /** The leader of the partition; 0 if there is none. */
+  /** The leader of the first partition; 0 if there is none. */
   int leader() {
     return IntStream.rangeClosed(1, NODES)
         .filter(node -> world.node(node).bootId() != 0 && subject(node).replica(1).leads())

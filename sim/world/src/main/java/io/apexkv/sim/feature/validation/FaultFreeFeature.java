@@ -51,5 +51,6 @@ public final class FaultFreeFeature implements Feature {
     new ExpiryDrill(cluster).run();
     new RequestBudgets(cluster).check();
     operator.changeMap();
+    new SlowLinkDrill(plan, factory, cluster.prng).run();
   }
 }
