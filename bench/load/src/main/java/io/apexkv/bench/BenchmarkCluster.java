@@ -17,6 +17,7 @@ import io.apexkv.kernel.LsmStats;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.tools.trial.ScratchCluster;
 import io.apexkv.tools.trial.TrialCluster;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /** A temporary benchmark cluster, with default settings except for its memory. */
-public final class BenchmarkCluster implements AutoCloseable {
+public final class BenchmarkCluster implements Closeable {
 
   private static final double SECOND = 1e9;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

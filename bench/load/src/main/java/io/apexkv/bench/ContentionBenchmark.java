@@ -108,7 +108,8 @@ public final class ContentionBenchmark {
             name,
             OVERLOAD * saturating,
             100 * errors / Math.max(1, answers));
-    return rates.atLeast(0.8, title, String.format(Locale.ROOT, "peak, at %,d", saturating), "/s");
+    return rates.higherIsBetter(
+        title, String.format(Locale.ROOT, "peak, at %,d", saturating), "/s");
   }
 
   /** Writes uniformly drawn keys. The clients share connections. */

@@ -55,7 +55,7 @@ public final class CpuQuotaBenchmark {
       Side three = new Side(few);
       Figure.Pair rates = Figure.Pair.alternate(rounds, six, three);
       return List.of(
-          rates.atLeast(1.6, "6 servers, PUTs", "3 servers", "/s"),
+          rates.higherIsBetter("6 servers, PUTs", "3 servers", "/s"),
           six.usage(percent),
           three.usage(percent));
     }
@@ -100,7 +100,7 @@ public final class CpuQuotaBenchmark {
 
     Figure usage(int percent) {
       return new Figure.Pair(100.0 * cpuNanos / loadNanos / servers, percent)
-          .atLeast(Figure.NO_TARGET, servers + " servers, CPU of each", "quota", "%");
+          .higherIsBetter(servers + " servers, CPU of each", "quota", "%");
     }
   }
 }

@@ -45,7 +45,7 @@ public final class CrossPartitionBenchmark {
       List<Figure> figures = new ArrayList<>();
       figures.add(
           new Figure.Pair(Figure.Pair.median(across), Figure.Pair.median(within))
-              .atLeast(0.2, "two partitions", "one partition", "/s"));
+              .higherIsBetter("two partitions", "one partition", "/s"));
       figures.addAll(hot.figures());
       return figures;
     }

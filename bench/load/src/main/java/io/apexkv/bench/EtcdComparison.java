@@ -42,13 +42,11 @@ public record EtcdComparison(
     Consumer<String> progress) {
 
   private static final String ETCD = "etcd";
-  private static final int TARGET_SPEEDUP = 3;
 
   /** The length of ApexKV's JIT warm-up, in multiples of {@code turnNanos}. */
   private static final int WARM_UP_TURNS = 5;
 
   private static final int LOAD_KEYS = 10_000;
-  private static final int TARGET_RSS_RATIO = 3;
   private static final int IDLE_TURNS = 10;
 
   /** The page sizes of kube-apiserver's cache fill and of kubectl. */
@@ -60,7 +58,7 @@ public record EtcdComparison(
     ours.requireRunning(IDLE_TURNS * turnNanos);
     return List.of(
         new Figure.Pair(residentMib(ours), residentMib(etcd))
-            .atMost(TARGET_RSS_RATIO, "idle member's RSS", ETCD, "MiB"));
+            .lowerIsBetter("idle member's RSS", ETCD, "MiB"));
   }
 
   private static double residentMib(Target store) throws IOException {
@@ -103,15 +101,15 @@ public record EtcdComparison(
     Figure membersCpu =
         turns
             .medians(GoClient.Turn::serverMicros)
-            .atMost(Figure.NO_TARGET, name + ", members' CPU", ETCD, "us");
+            .lowerIsBetter(name + ", members' CPU", ETCD, "us");
     return List.of(
-        turns.medians(GoClient.Turn::perSecond).atLeast(TARGET_SPEEDUP, name, ETCD, "/s"),
-        turns.medians(GoClient.Turn::p99Millis).atMost(1, name + ", p99", ETCD, "ms"),
+        turns.medians(GoClient.Turn::perSecond).higherIsBetter(name, ETCD, "/s"),
+        turns.medians(GoClient.Turn::p99Millis).lowerIsBetter(name + ", p99", ETCD, "ms"),
         membersCpu,
         membersCpu.floor(floorMicros(workload)),
         turns
             .medians(GoClient.Turn::clientMicros)
-            .atMost(Figure.NO_TARGET, name + ", client's CPU", ETCD, "us"));
+            .lowerIsBetter(name + ", client's CPU", ETCD, "us"));
   }
 
   /** The floor's median CPU time per call, after a warm-up as long as ApexKV's. */
@@ -179,9 +177,9 @@ public record EtcdComparison(
     Measurement our = medians.getFirst().measured();
     Measurement their = medians.getLast().measured();
     return List.of(
-        new Figure.Pair(our.perSecond(), their.perSecond())
-            .atLeast(TARGET_SPEEDUP, name, ETCD, "/s"),
-        new Figure.Pair(our.p99Millis(), their.p99Millis()).atMost(1, name + ", p99", ETCD, "ms"));
+        new Figure.Pair(our.perSecond(), their.perSecond()).higherIsBetter(name, ETCD, "/s"),
+        new Figure.Pair(our.p99Millis(), their.p99Millis())
+            .lowerIsBetter(name + ", p99", ETCD, "ms"));
   }
 
   private Turns.Contender contender(String system, Target store) {
@@ -204,7 +202,7 @@ public record EtcdComparison(
             go == null
                 ? afterWarmUp(() -> our.millis(pageKeys), () -> their.millis(pageKeys))
                 : goTurns("list", keys, pageKeys, 2).medians(GoClient.Turn::medianMillis);
-        figures.add(millis.atMost(1, name, ETCD, "ms"));
+        figures.add(millis.lowerIsBetter(name, ETCD, "ms"));
       }
     }
     return figures;
@@ -217,13 +215,13 @@ public record EtcdComparison(
       return List.of(
           goTurns("watch", count, 0, WARM_UP_TURNS)
               .medians(GoClient.Turn::medianMillis)
-              .atMost(1, name, ETCD, "ms"));
+              .lowerIsBetter(name, ETCD, "ms"));
     }
     try (WatchFanOut our = new WatchFanOut(ours, count);
         WatchFanOut their = new WatchFanOut(etcd, count)) {
       return List.of(
           afterWarmUp(() -> medianMillis(our), () -> medianMillis(their))
-              .atMost(1, name, ETCD, "ms"));
+              .lowerIsBetter(name, ETCD, "ms"));
     }
   }
 
@@ -260,9 +258,9 @@ public record EtcdComparison(
                   rounds,
                   () -> our.createdPerSecond(objectsPerRound),
                   () -> their.createdPerSecond(objectsPerRound))
-              .atLeast(1, "Kubernetes creates", ETCD, "/s"),
+              .higherIsBetter("Kubernetes creates", ETCD, "/s"),
           Figure.Pair.alternate(rounds, our::listMillis, their::listMillis)
-              .atMost(1, "Kubernetes lists", ETCD, "ms"));
+              .lowerIsBetter("Kubernetes lists", ETCD, "ms"));
     }
   }
 }

@@ -20,11 +20,10 @@ public record FeatureBenchmark(BenchRun plain, int rounds) {
     BenchRun quorum = plain.speaking(LoadProtocol.QUORUM);
     return List.of(
         rate(plain.speaking(LoadProtocol.TRANSACTIONS), PUTS)
-            .atLeast(0.5, "transactions of 4 keys", "single PUTs", "/s"),
-        rate(plain.speaking(LoadProtocol.RESP), PUTS)
-            .atLeast(Figure.NO_TARGET, "SET in RESP", "binary", "/s"),
-        rate(quorum, PUTS).atLeast(Figure.NO_TARGET, "quorum PUT", "linearizable", "/s"),
-        rate(quorum, GETS).atLeast(0.7, "quorum GET", "linearizable", "/s"));
+            .higherIsBetter("transactions of 4 keys", "single PUTs", "/s"),
+        rate(plain.speaking(LoadProtocol.RESP), PUTS).higherIsBetter("SET in RESP", "binary", "/s"),
+        rate(quorum, PUTS).higherIsBetter("quorum PUT", "linearizable", "/s"),
+        rate(quorum, GETS).higherIsBetter("quorum GET", "linearizable", "/s"));
   }
 
   private Figure.Pair rate(BenchRun other, Load load) throws IOException {
@@ -42,12 +41,12 @@ public record FeatureBenchmark(BenchRun plain, int rounds) {
   public List<Figure> latencies() throws IOException, InterruptedException {
     return List.of(
         p99During(() -> new ScanBeside(plain.servers(), PUTS.keys()))
-            .atMost(1.5, "p99 beside a scan", "without", "ms"),
+            .lowerIsBetter("p99 beside a scan", "without", "ms"),
         p99During(() -> new BackgroundScrub(plain.servers()))
-            .atMost(Figure.NO_TARGET, "p99 beside scrubs", "without", "ms"),
+            .lowerIsBetter("p99 beside scrubs", "without", "ms"),
         p99During(() -> new BackgroundRepair(plain.ownCluster()))
-            .atMost(Figure.NO_TARGET, "p99 beside repairs", "without", "ms"),
-        watchers().atMost(Figure.NO_TARGET, "1,000 watchers, median", "a PUT", "ms"));
+            .lowerIsBetter("p99 beside repairs", "without", "ms"),
+        watchers().lowerIsBetter("1,000 watchers, median", "a PUT", "ms"));
   }
 
   private Figure.Pair p99During(Supplier<BackgroundTask.Work> work) throws IOException {

@@ -12,18 +12,9 @@ import java.util.Locale;
  *
  * @param against the name of the baseline
  * @param unit the unit of both medians
- * @param target the minimum ratio, or the maximum if lower is better; or {@link #NO_TARGET}
  */
 public record Figure(
-    String name,
-    double ours,
-    String against,
-    double other,
-    String unit,
-    double target,
-    boolean isLowerBetter) {
-
-  public static final double NO_TARGET = 0;
+    String name, double ours, String against, double other, String unit, boolean isLowerBetter) {
 
   private static final String CPU = ", server's CPU";
 
@@ -51,31 +42,27 @@ public record Figure(
       return (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
     }
 
-    public Figure atLeast(double target, String name, String against, String unit) {
-      return new Figure(name, ours, against, other, unit, target, false);
+    public Figure higherIsBetter(String name, String against, String unit) {
+      return new Figure(name, ours, against, other, unit, false);
     }
 
-    public Figure atMost(double target, String name, String against, String unit) {
-      return new Figure(name, ours, against, other, unit, target, true);
+    public Figure lowerIsBetter(String name, String against, String unit) {
+      return new Figure(name, ours, against, other, unit, true);
     }
   }
 
   /** Another result against the same baseline. */
   public Figure with(String otherName, double value) {
-    return new Figure(otherName, value, against, other, unit, target, isLowerBetter);
+    return new Figure(otherName, value, against, other, unit, isLowerBetter);
   }
 
   /** What a server that does no work achieves, against the same baseline. */
   public Figure floor(double value) {
-    return new Figure("floor: " + name, value, against, other, unit, NO_TARGET, isLowerBetter);
+    return new Figure("floor: " + name, value, against, other, unit, isLowerBetter);
   }
 
   public double ratio() {
     return ours / other;
-  }
-
-  public boolean meetsTarget() {
-    return isLowerBetter ? ratio() <= target : ratio() >= target;
   }
 
   public static String amount(double value) {
@@ -95,12 +82,12 @@ public record Figure(
       } else if (ours != null && ours.operations() > 0 && other.operations() > 0) {
         rates.add(
             new Pair(ours.perSecond(), other.perSecond())
-                .atLeast(NO_TARGET, other.name(), result.system(), "/s"));
+                .higherIsBetter(other.name(), result.system(), "/s"));
         latencies.add(
             new Pair(ours.p99Millis(), other.p99Millis())
-                .atMost(NO_TARGET, other.name() + ", p99", result.system(), "ms"));
+                .lowerIsBetter(other.name() + ", p99", result.system(), "ms"));
         Pair busiest = new Pair(ours.busiestServerMicros(), other.busiestServerMicros());
-        cpuTimes.add(busiest.atMost(NO_TARGET, other.name() + CPU, result.system(), "us"));
+        cpuTimes.add(busiest.lowerIsBetter(other.name() + CPU, result.system(), "us"));
       }
     }
     rates.addAll(latencies);

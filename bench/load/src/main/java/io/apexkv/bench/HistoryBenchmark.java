@@ -36,11 +36,10 @@ public record HistoryBenchmark(BenchmarkCluster cluster, Consumer<String> progre
       long after = awaitSpaceReclaimed(before);
       history.newestReadMillis(); // the latest versions must survive compaction
       return List.of(
-          new Figure.Pair(second, first)
-              .atLeast(Figure.NO_TARGET, "history, second half", "first", "MiB/s"),
-          reads.atMost(Figure.NO_TARGET, "read of the past", "newest", "ms"),
+          new Figure.Pair(second, first).higherIsBetter("history, second half", "first", "MiB/s"),
+          reads.lowerIsBetter("read of the past", "newest", "ms"),
           new Figure.Pair(after / MIB, before / MIB)
-              .atMost(MAX_REMAINING_FRACTION, "compacted tables", "before", "MiB"));
+              .lowerIsBetter("compacted tables", "before", "MiB"));
     }
   }
 

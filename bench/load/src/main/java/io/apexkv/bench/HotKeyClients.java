@@ -67,11 +67,11 @@ final class HotKeyClients implements AutoCloseable {
     double sent = (double) waitNanos.getCount();
     return List.of(
         new Figure.Pair((double) perClient.getMin(), (double) perClient.getMax())
-            .atLeast(Figure.NO_TARGET, "hot: slowest client", "fastest", "commits"),
+            .higherIsBetter("hot: slowest client", "fastest", "commits"),
         new Figure.Pair(waitNanos.getMax() / 1e6, waitNanos.getAverage() / 1e6)
-            .atMost(Figure.NO_TARGET, "hot: longest wait", "mean", "ms"),
+            .lowerIsBetter("hot: longest wait", "mean", "ms"),
         new Figure.Pair(sent - perClient.getSum(), sent)
-            .atMost(Figure.NO_TARGET, "hot: failed", "all", "calls"));
+            .lowerIsBetter("hot: failed", "all", "calls"));
   }
 
   @Override

@@ -36,10 +36,9 @@ public record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> prog
   }
 
   /** Compares the PUT throughput of many groups and of one group. */
-  public Figure puts(BenchmarkCluster one, BenchmarkCluster many, int groups, double target)
-      throws IOException {
+  public Figure puts(BenchmarkCluster one, BenchmarkCluster many, int groups) throws IOException {
     return putRates(one, many, groups)
-        .atLeast(target, "put-64, " + groups + " groups", "one group", "/s");
+        .higherIsBetter("put-64, " + groups + " groups", "one group", "/s");
   }
 
   /** Like {@link #puts} on single nodes, which shows what groups cost without replication. */
@@ -47,7 +46,7 @@ public record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> prog
     try (BenchmarkCluster one = warm(1, 1);
         BenchmarkCluster many = warm(1, groups)) {
       return putRates(one, many, groups)
-          .atLeast(Figure.NO_TARGET, "one node, " + groups + " groups", "one group", "/s");
+          .higherIsBetter("one node, " + groups + " groups", "one group", "/s");
     }
   }
 
@@ -64,7 +63,7 @@ public record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> prog
       throws IOException {
     return Figure.Pair.alternate(
             Math.min(rounds, MAX_RESTARTS), many::restartAllSeconds, one::restartAllSeconds)
-        .atMost(Figure.NO_TARGET, "restart, " + groups + " groups", "one group", "s");
+        .lowerIsBetter("restart, " + groups + " groups", "one group", "s");
   }
 
   /** The mean CPU usage of a node with idle groups. */
@@ -80,7 +79,7 @@ public record MultiRaftBenchmark(Path dataDir, int rounds, Consumer<String> prog
         percents[round] = (idle.cpuNanos() - beforeNanos) / 1e7 / IDLE_SECONDS / NODES;
       }
       return new Figure.Pair(Figure.Pair.median(percents), 100)
-          .atMost(0.05, "a node, 1,000 idle groups", "a core", "%");
+          .lowerIsBetter("a node, 1,000 idle groups", "a core", "%");
     }
   }
 }

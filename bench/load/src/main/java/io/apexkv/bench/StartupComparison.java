@@ -47,12 +47,12 @@ public record StartupComparison(
       this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
 
-    List<Figure> atMost(double target, String name, String unit, ToDoubleFunction<T> field) {
-      return withFloor(medians(field).atMost(target, name, ETCD, unit), field);
+    List<Figure> lowerIsBetter(String name, String unit, ToDoubleFunction<T> field) {
+      return withFloor(medians(field).lowerIsBetter(name, ETCD, unit), field);
     }
 
-    List<Figure> atLeast(double target, String name, String unit, ToDoubleFunction<T> field) {
-      return withFloor(medians(field).atLeast(target, name, ETCD, unit), field);
+    List<Figure> higherIsBetter(String name, String unit, ToDoubleFunction<T> field) {
+      return withFloor(medians(field).higherIsBetter(name, ETCD, unit), field);
     }
 
     private Figure.Pair medians(ToDoubleFunction<T> field) {
@@ -88,23 +88,23 @@ public record StartupComparison(
       }
     }
     List<Figure> figures = new ArrayList<>();
-    figures.addAll(starts.atMost(3, "first start", "s", Start::firstSeconds));
-    figures.addAll(starts.atMost(3, "start after kill -9", "s", Start::restartSeconds));
+    figures.addAll(starts.lowerIsBetter("first start", "s", Start::firstSeconds));
+    figures.addAll(starts.lowerIsBetter("start after kill -9", "s", Start::restartSeconds));
     if (go != null) {
-      figures.addAll(starts.atLeast(1, "put, first 2 s", "/s", Start::putsPerSecond));
+      figures.addAll(starts.higherIsBetter("put, first 2 s", "/s", Start::putsPerSecond));
     }
     figures.addAll(cpuFigures(costs, "CPU at 50 puts/s", Costs::light));
     figures.addAll(cpuFigures(costs, "idle CPU", Costs::idle));
-    figures.addAll(costs.atMost(3, "RSS", "MiB", Costs::residentMib));
+    figures.addAll(costs.lowerIsBetter("RSS", "MiB", Costs::residentMib));
     return figures;
   }
 
   private static List<Figure> cpuFigures(
       Samples<Costs> costs, String name, Function<Costs, Cpu> cpu) {
     List<Figure> figures =
-        new ArrayList<>(costs.atMost(2, name, "%", each -> cpu.apply(each).all()));
+        new ArrayList<>(costs.lowerIsBetter(name, "%", each -> cpu.apply(each).all()));
     Figure.Pair withoutJit = costs.medians(each -> cpu.apply(each).withoutJit());
-    figures.add(withoutJit.atMost(Figure.NO_TARGET, "no JIT: " + name, ETCD, "%"));
+    figures.add(withoutJit.lowerIsBetter("no JIT: " + name, ETCD, "%"));
     return figures;
   }
 

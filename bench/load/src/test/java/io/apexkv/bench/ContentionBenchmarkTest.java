@@ -35,7 +35,7 @@ class ContentionBenchmarkTest {
   @Test
   void overloadIsComparedWithTheBestClientCount() throws IOException {
     assertEquals(
-        new Figure("x, 80 clients, 50.0 % failed", 200, "peak, at 8", 800, "/s", 0.8, false),
+        new Figure("x, 80 clients, 50.0 % failed", 200, "peak, at 8", 800, "/s", false),
         ContentionBenchmark.overload("x", ContentionBenchmarkTest::collapsing, 1, 3));
   }
 

@@ -8,6 +8,7 @@ import io.apexkv.bench.report.ReportTables;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FigureTest {
@@ -18,12 +19,11 @@ class FigureTest {
     Figure.Pair pair = Figure.Pair.alternate(3, results::next, results::next);
     assertEquals(new Figure.Pair(5, 20), pair);
     List<Figure> figures =
-        List.of(pair.atLeast(0.6, "reads", "fio", "/s"), pair.atMost(1.2, "restart", "less", "s"));
-    List<String> lines = ReportTables.figures(figures).lines(false);
-    assertTrue(
-        lines.get(1).matches("reads +5.0 /s +20.0 fio +0.25 +>= 0.6 missed"), lines::toString);
-    assertTrue(lines.get(2).endsWith("<= 1.2"), lines::toString);
-    assertEquals(figures, ReportJson.readFigures(ReportJson.of(figures)));
-    assertTrue(ReportJson.of(figures).contains("\"ratio\":0.25,\"aim\":0.6,\"reached\":false"));
+        List.of(
+            pair.higherIsBetter("reads", "fio", "/s"), pair.lowerIsBetter("restart", "less", "s"));
+    List<String> lines = ReportTables.figures(figures, false);
+    assertTrue(lines.get(1).matches("reads +5.0 /s +20.0 fio +0.25"), lines::toString);
+    assertEquals(figures, ReportJson.readFigures(ReportJson.of(figures, Map.of())));
+    assertTrue(ReportJson.of(figures, Map.of()).contains("\"ratio\":0.25}"));
   }
 }

@@ -38,9 +38,9 @@ class FloorRatiosTest {
   @Test
   void aFigureWhereLowerIsBetterFallsWhenItRises() {
     FloorRatios before =
-        stored.and(List.of(new Figure.Pair(4, 100).atMost(1, "1,000 idle", "a core", "%")));
+        stored.and(List.of(new Figure.Pair(4, 100).lowerIsBetter("1,000 idle", "a core", "%")));
     FloorRatios after =
-        stored.and(List.of(new Figure.Pair(9, 100).atMost(1, "1,000 idle", "a core", "%")));
+        stored.and(List.of(new Figure.Pair(9, 100).lowerIsBetter("1,000 idle", "a core", "%")));
 
     assertEquals(
         List.of("1000-idle is 11.1111, less than half of the old 25.0000"), before.fallen(after));

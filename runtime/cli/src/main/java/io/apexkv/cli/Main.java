@@ -209,7 +209,7 @@ public final class Main {
    *     StandardError}
    * @return its exit code
    */
-  static int run(String[] args, PrintStream out, PrintStream err, boolean colour) {
+  public static int run(String[] args, PrintStream out, PrintStream err, boolean colour) {
     CommandLine apex =
         commandLine(neededBy(args))
             .setOut(new ByteWriter(out, new ControlCharacterFilter(colour, args)))

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "all",
     description = {
-      "Reruns every benchmark of docs/reference/benchmarks.md. Takes about 100 minutes.",
+      "Reruns every benchmark of docs/reference/benchmarks.md. Takes about 110 minutes.",
       "It needs a checkout, and the other systems that the page names."
     },
     exitCodeList = {
@@ -85,7 +85,7 @@ final class AllBenchCommand extends ApexCommand {
         failed.add(command);
         continue;
       }
-      ReportTables.figures(figures).lines(screen.colour()).forEach(screen::sayUnchanged);
+      ReportTables.figures(figures, screen.colour()).forEach(screen::sayUnchanged);
       if (updates) {
         List<Figure> rows = FigureTable.readable(figures);
         page.update(command, rows);

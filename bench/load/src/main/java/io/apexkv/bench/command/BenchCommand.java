@@ -420,7 +420,7 @@ public final class BenchCommand extends ApexCommand {
     MultiRaftBenchmark groups = new MultiRaftBenchmark(options.directory(), 1, said);
     try (BenchmarkCluster one = groups.warm(1);
         BenchmarkCluster many = groups.warm(64)) {
-      figures.add(groups.puts(one, many, 64, Figure.NO_TARGET));
+      figures.add(groups.puts(one, many, 64));
       figures.add(groups.restart(one, many, 64));
     }
     figures.add(groups.idle());

@@ -107,7 +107,7 @@ final class ColdBenchCommand extends FigureCommand {
                     rounds,
                     () -> large.measure("cold GET", gets).perSecond(),
                     () -> fio.readsPerSecond(gets.nanos()))
-                .atLeast(0.6, "cold GET", "fio", "/s"));
+                .higherIsBetter("cold GET", "fio", "/s"));
       }
       long putsPerSecond =
           (long) Math.max(1, large.measure("cold PUT", load(keys(), 0, 0)).perSecond() / 3);
@@ -116,13 +116,13 @@ final class ColdBenchCommand extends FigureCommand {
                   rounds,
                   () -> hotMillis(large, load(keys(), 0, putsPerSecond)),
                   () -> hotMillis(large, load(HOT_KEYS, 0, putsPerSecond)))
-              .atMost(2, "hot p99 in merges", "without", "ms"));
+              .lowerIsBetter("hot p99 in merges", "without", "ms"));
       figures.add(
           Figure.Pair.alternate(
                   rounds,
                   () -> restartSeconds(large, keys()),
                   () -> restartSeconds(small, keys() / TIMES_MEMORY))
-              .atMost(1.2, "restart", "with an eighth", "s"));
+              .lowerIsBetter("restart", "with an eighth", "s"));
     }
   }
 
@@ -163,7 +163,7 @@ final class ColdBenchCommand extends FigureCommand {
       figures.add(
           Figure.Pair.alternate(
                   rounds, () -> fetchedMib / took, () -> fio.writtenBytesPerSecond() / MIB)
-              .atLeast(0.5, "start and fetch", "fio", "MiB/s"));
+              .higherIsBetter("start and fetch", "fio", "MiB/s"));
     }
   }
 }

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Option;
 /** Base class of benchmark commands that start their own nodes and print {@link Figure}s. */
 @Command(
     exitCodeList = {
-      "0:Every request was answered correctly. A missed target is not a failure.",
+      "0:Every request was answered correctly.",
       "1:A request failed.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
@@ -42,6 +44,12 @@ abstract class FigureCommand extends ApexCommand {
 
   final List<Figure> figures = new ArrayList<>();
 
+  /** The systems that could not run, and why. */
+  final Map<String, String> absent = new TreeMap<>();
+
+  /** Failures after which the benchmark has continued. */
+  final List<String> failures = new ArrayList<>();
+
   /** Runs the benchmark, and adds its results to {@link #figures}. */
   abstract void measure(Path dataDir, Consumer<String> onProgress)
       throws IOException, InterruptedException;
@@ -56,10 +64,12 @@ abstract class FigureCommand extends ApexCommand {
       measure(dataDir, new BenchCommand.Said(progress));
     }
     if (json) {
-      screen.sayUnchanged(ReportJson.of(figures));
+      screen.sayUnchanged(ReportJson.of(figures, absent));
     } else {
-      ReportTables.figures(figures).lines(screen.colour()).forEach(screen::sayUnchanged);
+      ReportTables.figures(figures, screen.colour()).forEach(screen::sayUnchanged);
     }
-    return ExitCodes.OK;
+    absent.forEach((name, why) -> screen.err().println("Skipped " + name + ": " + why + "."));
+    failures.forEach(failure -> screen.err().println("apex: " + failure));
+    return failures.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 }

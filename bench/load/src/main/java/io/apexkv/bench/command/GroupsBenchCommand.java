@@ -51,10 +51,10 @@ final class GroupsBenchCommand extends FigureCommand {
     MultiRaftBenchmark groups = new MultiRaftBenchmark(dataDir, rounds, progress);
     try (BenchmarkCluster one = groups.warm(1)) {
       try (BenchmarkCluster many = groups.warm(16)) {
-        figures.add(groups.puts(one, many, 16, 0.95));
+        figures.add(groups.puts(one, many, 16));
       }
       try (BenchmarkCluster many = groups.warm(64)) {
-        figures.add(groups.puts(one, many, 64, 0.8));
+        figures.add(groups.puts(one, many, 64));
         figures.add(groups.restart(one, many, 64));
       }
     }

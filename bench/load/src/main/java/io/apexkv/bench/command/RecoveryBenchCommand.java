@@ -55,7 +55,7 @@ final class RecoveryBenchCommand extends FigureCommand {
           new BenchmarkCluster(dataDir, NODES, MEMORY_BYTES, progress)) {
         cluster.fill(Preset.GET_32.during(0, 1));
         measureFailover(cluster, progress);
-        figures.add(firstSeconds(cluster).atLeast(0.8, "get-32, seconds 2 to 5", "steady", "/s"));
+        figures.add(firstSeconds(cluster).higherIsBetter("get-32, seconds 2 to 5", "steady", "/s"));
       }
     }
     try (BenchmarkCluster cluster =
@@ -76,10 +76,10 @@ final class RecoveryBenchCommand extends FigureCommand {
               () -> waitMillis(cluster, client, nodes::pause, nodes::resume));
       figures.add(
           new Figure.Pair(waits.ours(), ELECTION_TIMEOUT_MILLIS)
-              .atMost(1, "killed leader", "timeout", "ms"));
+              .lowerIsBetter("killed leader", "timeout", "ms"));
       figures.add(
           new Figure.Pair(waits.other(), MAX_WAIT_MILLIS)
-              .atMost(1, "paused leader", "allowed", "ms"));
+              .lowerIsBetter("paused leader", "allowed", "ms"));
     }
   }
 
@@ -126,10 +126,10 @@ final class RecoveryBenchCommand extends FigureCommand {
     TrialChanges changes = new TrialChanges(cluster.nodes());
     figures.add(
         new Figure.Pair(p99MillisDuring(changes::join, cluster, founders), usualMillis)
-            .atMost(2, "p99, a server starts", "before", "ms"));
+            .lowerIsBetter("p99, a server starts", "before", "ms"));
     figures.add(
         new Figure.Pair(p99MillisDuring(changes::awaitRest, cluster, founders), usualMillis)
-            .atMost(2, "p99, replicas move", "before", "ms"));
+            .lowerIsBetter("p99, replicas move", "before", "ms"));
     measureWarmMoves(cluster, changes, founders);
   }
 
@@ -150,7 +150,7 @@ final class RecoveryBenchCommand extends FigureCommand {
     figures.add(
         Figure.Pair.alternate(
                 rounds, moving, () -> cluster.measure("usual", usual, founders).p99Millis())
-            .atMost(3, "p99, moves on warm JVMs", "at rest", "ms"));
+            .lowerIsBetter("p99, moves on warm JVMs", "at rest", "ms"));
   }
 
   private static double p99MillisDuring(

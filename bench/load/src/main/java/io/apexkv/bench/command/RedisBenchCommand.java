@@ -60,9 +60,7 @@ final class RedisBenchCommand extends FigureCommand {
         for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
           ours.take();
         }
-        figures.add(
-            Figure.Pair.alternate(rounds, ours, other)
-                .atLeast(Figure.NO_TARGET, name, "redis", "/s"));
+        figures.add(Figure.Pair.alternate(rounds, ours, other).higherIsBetter(name, "redis", "/s"));
       }
     }
   }

@@ -75,19 +75,15 @@ final class RestartBenchCommand extends FigureCommand {
                 rounds, () -> outageSeconds(ours), () -> other == null ? 0 : outageSeconds(other));
         seconds[step] = outages.ours();
         if (other != null) {
-          figures.add(
-              outages.atMost(
-                  step == 0 ? Figure.NO_TARGET : 0.5, "after " + writes(step), "baseline", "s"));
+          figures.add(outages.lowerIsBetter("after " + writes(step), "baseline", "s"));
         }
       }
       ReadBack read = LoadRun.readBack(target(ours), load(), progress);
       if (!read.isClean()) {
         throw new IOException(read.words());
       }
-      figures.add(
-          new Figure.Pair(seconds[1], seconds[0])
-              .atMost(Figure.NO_TARGET, writes(1), "empty", "s"));
-      figures.add(new Figure.Pair(seconds[2], seconds[1]).atMost(1.5, writes(2), "a tenth", "s"));
+      figures.add(new Figure.Pair(seconds[1], seconds[0]).lowerIsBetter(writes(1), "empty", "s"));
+      figures.add(new Figure.Pair(seconds[2], seconds[1]).lowerIsBetter(writes(2), "a tenth", "s"));
     }
   }
 

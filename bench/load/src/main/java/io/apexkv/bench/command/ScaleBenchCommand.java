@@ -48,8 +48,8 @@ final class ScaleBenchCommand extends FigureCommand {
       return;
     }
     List<Work> three = simulate(3, progress);
-    compare("6 servers", simulate(6, progress), three, 0.55);
-    compare("12 servers", simulate(12, progress), three, 0.3);
+    compare("6 servers", simulate(6, progress), three);
+    compare("12 servers", simulate(12, progress), three);
   }
 
   private List<Work> simulate(int servers, Consumer<String> progress) {
@@ -59,13 +59,13 @@ final class ScaleBenchCommand extends FigureCommand {
         .toList();
   }
 
-  private void compare(String name, List<Work> many, List<Work> three, double target) {
+  private void compare(String name, List<Work> many, List<Work> three) {
     figures.add(
         new Figure.Pair(perPut(many, Work::entries), perPut(three, Work::entries))
-            .atMost(target, name + ", log", "3 servers", "entries"));
+            .lowerIsBetter(name + ", log", "3 servers", "entries"));
     figures.add(
         new Figure.Pair(perPut(many, Work::bytes), perPut(three, Work::bytes))
-            .atMost(target, name + ", network", "3 servers", "bytes"));
+            .lowerIsBetter(name + ", network", "3 servers", "bytes"));
   }
 
   private static double perPut(List<Work> samples, ToDoubleFunction<Work> count) {

@@ -23,8 +23,6 @@ import picocli.CommandLine.Option;
     },
     footer = {"  ./apex bench zookeeper", "  ./apex bench zookeeper --rounds 5 --json"})
 final class ZooKeeperBenchCommand extends FigureCommand {
-  private static final double MAX_FOOTPRINT_RATIO = 1.5;
-  private static final double TARGET_SPEEDUP = 3;
   private static final int THREADS = 16;
   private static final int FOOTPRINT_CYCLES = 10_000;
   private static final long TURN_MILLIS = 1_000;
@@ -71,7 +69,7 @@ final class ZooKeeperBenchCommand extends FigureCommand {
       for (Workload load : WORKLOADS) {
         figures.add(
             Figure.Pair.alternate(rounds, () -> load.rate(ours), () -> load.rate(theirs))
-                .atLeast(TARGET_SPEEDUP, load.name(), "Curator", "/s"));
+                .higherIsBetter(load.name(), "Curator", "/s"));
       }
     }
   }
@@ -87,7 +85,7 @@ final class ZooKeeperBenchCommand extends FigureCommand {
       Reading first = ours.getFirst().get(row);
       figures.add(
           new Figure.Pair(median(ours, row), median(theirs, row))
-              .atMost(MAX_FOOTPRINT_RATIO, first.name(), "ZooKeeper", first.unit()));
+              .lowerIsBetter(first.name(), "ZooKeeper", first.unit()));
     }
   }
 

@@ -20,12 +20,15 @@ public final class EtcdConnection implements AutoCloseable {
 
   static final long TIMEOUT_SECONDS = 120;
 
-  final ManagedChannel channel;
+  public final ManagedChannel channel;
 
   public EtcdConnection(Target store) throws IOException {
+    this(store.address(0).getPort());
+  }
+
+  public EtcdConnection(int port) {
     channel =
-        QuietChannels.to(
-                "127.0.0.1", store.address(0).getPort(), InsecureChannelCredentials.create())
+        QuietChannels.to("127.0.0.1", port, InsecureChannelCredentials.create())
             .directExecutor()
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .build();

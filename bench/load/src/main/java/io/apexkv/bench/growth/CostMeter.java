@@ -1,122 +1,110 @@
 package io.apexkv.bench.growth;
 
 import io.apexkv.bench.load.CpuMeter;
+import io.apexkv.console.shell.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Measures what requests cost a data set's servers, while a bystander writes one key every 5 ms.
- * The counters come from Linux's {@code /proc}.
+ * Measures what requests cost a store's servers, including the background work that follows them.
+ * It waits for that work on another thread, so other stores can take their turns meanwhile.
  */
-public record CostMeter<D extends DataSet>(D data, List<Long> pids) implements AutoCloseable {
+public final class CostMeter {
 
-  private static final long BYSTANDER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-  private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final int MAX_QUIET_POLLS = 600;
+  private static final Duration QUIET = Duration.ofMillis(20);
+  private static final Duration MAX_SETTLING = Duration.ofSeconds(10);
+  private static final Map<Long, ProcessClock> CLOCKS = new ConcurrentHashMap<>();
 
-  /** CPU time and disk reads per request, and the bystander's longest wait. */
-  public record Cost(double cpuMillis, double readKib, double waitMillis, long elapsedNanos) {}
+  private final Supplier<List<Long>> pids;
+  private CompletableFuture<?> settled = CompletableFuture.completedFuture(null);
+
+  /** Per request. */
+  record Cost(double cpuMillis, double readKib, double wallMillis) {}
+
+  /** Sends requests, and returns their number. */
+  interface Work {
+    int run() throws IOException;
+  }
+
+  CostMeter(Supplier<List<Long>> pids) {
+    this.pids = pids;
+  }
 
   public static boolean isSupported() {
     return Files.isReadable(Path.of("/proc/self/schedstat"))
         && Files.isReadable(Path.of("/proc/self/io"));
   }
 
-  /** Waits up to 30 s for the compactions that earlier requests have caused. */
-  public void awaitIdleDisk() {
-    long before = -1;
-    for (int i = 0; i < MAX_QUIET_POLLS && before != readBytes(); i++) {
-      before = readBytes();
-      sleep(QUIET_NANOS);
-    }
-  }
-
-  /** Repeats a request for so long, and at least once. */
-  public Cost repeat(RequestKind.Step<D> request, long nanos) throws IOException {
-    AtomicBoolean isOver = new AtomicBoolean();
-    FutureTask<Long> bystander = new FutureTask<>(() -> longestWaitNanos(isOver));
-    Map<Path, Long> cpuBefore = cpuNanosByThread();
+  /**
+   * Waits for the servers to settle, and does the work.
+   *
+   * @param clients processes whose CPU time during the work counts too
+   * @param linger how late background work may begin
+   */
+  CompletableFuture<Cost> measure(Work work, List<Long> clients, Duration linger)
+      throws IOException {
+    settled.exceptionally(_ -> null).join(); // the earlier turn reports its own failure
+    Map<Long, Long> serversBefore = cpuNanos(pids.get());
     long readBefore = readBytes();
-    Thread.ofPlatform().daemon().start(bystander);
+    Map<Long, Long> clientsBefore = cpuNanos(clients);
     long beganNanos = System.nanoTime();
-    int requests = 0;
-    try {
-      do {
-        request.run(data);
-        requests++;
-      } while (System.nanoTime() - beganNanos < nanos);
-    } finally {
-      isOver.set(true);
-    }
-    long waitNanos;
-    try {
-      waitNanos = bystander.get();
-    } catch (ExecutionException | InterruptedException failed) {
-      throw new IOException("the bystander's write failed: " + failed.getMessage(), failed);
-    }
-    long cpuNanos =
-        cpuNanosByThread().entrySet().stream()
-            .mapToLong(now -> now.getValue() - cpuBefore.getOrDefault(now.getKey(), 0L))
-            .sum();
-    return new Cost(
-        cpuNanos / 1e6 / requests,
-        (readBytes() - readBefore) / 1024.0 / requests,
-        waitNanos / 1e6,
-        System.nanoTime() - beganNanos);
+    double requests = work.run();
+    long wallNanos = System.nanoTime() - beganNanos;
+    long clientNanos = nanosSince(clientsBefore, clients);
+    Supplier<Cost> cost =
+        () -> {
+          settle(linger);
+          return new Cost(
+              (clientNanos + nanosSince(serversBefore, pids.get())) / 1e6 / requests,
+              (readBytes() - readBefore) / 1024.0 / requests,
+              wallNanos / 1e6 / requests);
+        };
+    CompletableFuture<Cost> result =
+        CompletableFuture.supplyAsync(cost, Thread.ofPlatform().daemon()::start);
+    settled = result;
+    return result;
   }
 
-  /** Sends a request once, and measures its background work for so much longer. */
-  public Cost once(RequestKind.Step<D> request, long nanos) throws IOException {
-    return repeat(
-        _ -> {
-          request.run(data);
-          sleep(nanos);
-          awaitIdleDisk();
-        },
-        0);
-  }
-
-  private long longestWaitNanos(AtomicBoolean isOver) throws IOException {
-    long longest = 0;
-    do {
-      long sentNanos = System.nanoTime();
-      data.putAsBystander();
-      longest = Math.max(longest, System.nanoTime() - sentNanos);
-      sleep(BYSTANDER_PAUSE_NANOS);
-    } while (!isOver.get());
-    return longest;
+  /** Waits until the servers use under a tenth of a core, and read nothing. */
+  private void settle(Duration linger) {
+    sleep(linger);
+    for (Deadline end = Deadline.after(MAX_SETTLING); !end.hasPassed(); ) {
+      Map<Long, Long> before = cpuNanos(pids.get());
+      long read = readBytes();
+      sleep(QUIET);
+      if (nanosSince(before, pids.get()) < QUIET.toNanos() / 10 && read == readBytes()) {
+        return;
+      }
+    }
   }
 
   private long readBytes() {
-    return pids.stream().mapToLong(CpuMeter::readBytesOf).sum();
+    return pids.get().stream().mapToLong(CpuMeter::readBytesOf).sum();
   }
 
-  /** Leaves out the JIT compiler, whose work would dominate rounds this short. */
-  private Map<Path, Long> cpuNanosByThread() throws IOException {
-    Map<Path, Long> nanos = new HashMap<>();
-    for (long pid : pids) {
-      nanos.putAll(CpuMeter.nanosByThread(pid, false));
-    }
-    return nanos;
+  private static Map<Long, Long> cpuNanos(List<Long> pids) {
+    return pids.stream()
+        .collect(
+            Collectors.toMap(
+                pid -> pid, pid -> CLOCKS.computeIfAbsent(pid, ProcessClock::new).nanos()));
   }
 
-  @Override
-  public void close() throws IOException {
-    data.close();
+  /** A process that has started since then counts from its start. */
+  private static long nanosSince(Map<Long, Long> before, List<Long> pids) {
+    return cpuNanos(pids).entrySet().stream()
+        .mapToLong(now -> now.getValue() - before.getOrDefault(now.getKey(), 0L))
+        .sum();
   }
 
-  static void sleep(long nanos) {
-    for (long end = System.nanoTime() + nanos; end - System.nanoTime() > 0; ) {
-      LockSupport.parkNanos(end - System.nanoTime());
-    }
+  static void sleep(Duration span) {
+    Deadline.after(span).await(span, () -> false);
   }
 }

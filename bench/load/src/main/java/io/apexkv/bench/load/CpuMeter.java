@@ -81,8 +81,7 @@ public final class CpuMeter {
       for (Path thread : threads) {
         try {
           if (Files.readString(thread.resolve("comm")).contains(" Compiler") == ofCompilers) {
-            String[] fields = Files.readString(thread.resolve("schedstat")).split(" ", 2);
-            nanos.put(thread, Long.parseLong(fields[0]));
+            nanos.put(thread, threadNanos(thread));
           }
         } catch (IOException exited) {
           // the thread has just exited
@@ -90,6 +89,15 @@ public final class CpuMeter {
       }
     }
     return nanos;
+  }
+
+  /** The CPU time of a thread, by its directory in /proc; 0 if it has exited. */
+  public static long threadNanos(Path thread) {
+    try {
+      return Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
+    } catch (IOException exited) {
+      return 0;
+    }
   }
 
   /** What it has sent to block devices; 0 where the system does not tell. */

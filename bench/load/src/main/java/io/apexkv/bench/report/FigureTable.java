@@ -16,6 +16,9 @@ public final class FigureTable {
 
   /** The table's lines: one column per system if several were compared, else one row per figure. */
   static List<String> of(List<Figure> figures) {
+    if (GrowthTable.fits(figures)) {
+      return GrowthTable.of(figures).markdown();
+    }
     Map<String, List<Figure>> rows = byName(figures);
     if (rows.size() == figures.size()) {
       List<String> lines =

@@ -30,8 +30,8 @@ public final class ReportJson {
 
   private ReportJson() {}
 
-  public static String of(List<Figure> figures) {
-    return addFigures(new Facts(), figures).json();
+  public static String of(List<Figure> figures, Map<String, String> absent) {
+    return withAbsent(addFigures(new Facts(), figures), absent);
   }
 
   static String of(
@@ -52,6 +52,10 @@ public final class ReportJson {
     if (!guarantees.isEmpty()) {
       guarantees.forEach(json.object("guarantees")::add);
     }
+    return withAbsent(json, absent);
+  }
+
+  private static String withAbsent(Facts json, Map<String, String> absent) {
     if (!absent.isEmpty()) {
       absent.forEach(json.object(ABSENT)::add);
     }
@@ -65,11 +69,7 @@ public final class ReportJson {
   private static Facts figure(Figure one) {
     Facts json = new Facts().add("name", one.name()).add("ours", one.ours());
     json.add("against", one.against()).add("other", one.other()).add("unit", one.unit());
-    json.add("lowerIsBetter", one.isLowerBetter()).add("ratio", one.ratio());
-    if (one.target() != Figure.NO_TARGET) {
-      json.add("aim", one.target()).add("reached", one.meetsTarget());
-    }
-    return json;
+    return json.add("lowerIsBetter", one.isLowerBetter()).add("ratio", one.ratio());
   }
 
   private static Facts result(BenchResult result) {
@@ -159,7 +159,6 @@ public final class ReportJson {
         json.path("against").asString(),
         json.path("other").asDouble(),
         json.path("unit").asString(),
-        json.path("aim").asDouble(Figure.NO_TARGET),
         json.path("lowerIsBetter").asBoolean());
   }
 }

@@ -53,6 +53,10 @@ final class ReportPng {
 
   /** Draws the rates of a comparison: for each load, one bar per system. */
   static void write(Path file, List<Figure> figures) throws IOException {
+    if (GrowthTable.fits(figures)) {
+      GrowthChart.write(file, figures);
+      return;
+    }
     List<Figure> rates = figures.stream().filter(figure -> !figure.isLowerBetter()).toList();
     Collection<List<Figure>> loads = FigureTable.byName(rates).values();
     int height = 2 * BARS_MARGIN + LINE * (rates.size() + 2 * loads.size() - 1);

@@ -61,25 +61,20 @@ public final class ReportTables {
     return table;
   }
 
-  /** Figures beside their aims. */
-  public static Table figures(List<Figure> figures) {
-    Table table = new Table().left("WHAT").right("OURS").left("AGAINST").right("RATIO").left("AIM");
+  /** The lines of a table of figures. */
+  public static List<String> figures(List<Figure> figures, boolean colour) {
+    if (GrowthTable.fits(figures)) {
+      return GrowthTable.of(figures).lines(colour);
+    }
+    Table table = new Table().left("WHAT").right("OURS").left("AGAINST").right("RATIO");
     for (Figure one : figures) {
       table.row(
           one.name(),
           Figure.amount(one.ours()) + " " + one.unit(),
           Figure.amount(one.other()) + " " + one.against(),
-          String.format(Locale.ROOT, "%.2f", one.ratio()),
-          aim(one));
+          String.format(Locale.ROOT, "%.2f", one.ratio()));
     }
-    return table;
-  }
-
-  private static String aim(Figure figure) {
-    String bound = (figure.isLowerBetter() ? "<= " : ">= ") + figure.target();
-    return figure.target() == Figure.NO_TARGET
-        ? ""
-        : bound + (figure.meetsTarget() ? "" : " missed");
+    return table.lines(colour);
   }
 
   /** Floors, and the share of each that was reached. */

@@ -1,5 +1,6 @@
 package io.apexkv.bench.rivals;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A cluster of one member with etcd's default settings, from its first start on. */
-public final class SoleMember implements AutoCloseable {
+public final class SoleMember implements Closeable {
   private static final int TIMEOUT_MILLIS = 5_000;
   private static final long START_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final byte[] PUT =
@@ -26,7 +27,7 @@ public final class SoleMember implements AutoCloseable {
   private final Programs programs;
   private final List<String> command;
   private final int port;
-  private Process process;
+  private volatile Process process;
   private double startSeconds;
 
   /**
@@ -42,18 +43,22 @@ public final class SoleMember implements AutoCloseable {
     process = start();
   }
 
-  public static SoleMember ofApex(Path parent) throws IOException {
-    return new SoleMember(parent, ports -> commandOf(Etcd.apexProgram(), ports));
+  /** Each variable is NAME=VALUE, for the member's environment. */
+  public static SoleMember ofApex(Path parent, String... variables) throws IOException {
+    return new SoleMember(parent, ports -> commandOf(variables, Etcd.apexProgram(), ports));
   }
 
-  public static SoleMember ofEtcd(Path parent) throws IOException {
+  public static SoleMember ofEtcd(Path parent, String... variables) throws IOException {
     List<String> program = List.of(Objects.toString(Programs.find(Etcd.PROGRAM)));
-    return new SoleMember(parent, ports -> commandOf(program, ports));
+    return new SoleMember(parent, ports -> commandOf(variables, program, ports));
   }
 
-  private static List<String> commandOf(List<String> program, List<Integer> ports) {
+  private static List<String> commandOf(
+      String[] variables, List<String> program, List<Integer> ports) {
     String peers = "http://127.0.0.1:" + ports.getLast();
-    List<String> command = new ArrayList<>(program);
+    List<String> command = new ArrayList<>(List.of("env"));
+    command.addAll(List.of(variables));
+    command.addAll(program);
     command.addAll(Etcd.urlFlags("http://127.0.0.1:" + ports.getFirst(), peers));
     command.addAll(List.of("--data-dir=data", "--initial-cluster=default=" + peers));
     return command;

@@ -9,7 +9,7 @@ class GrowthBenchCommandTest {
 
   @Test
   void mistakesAreRefusedBeforeAnythingStarts(@TempDir Path place) {
-    ApexRun.on(place, "bench growth gets").ended(64).complained("queue-head");
+    ApexRun.on(place, "bench growth gets").ended(64).complained("queue");
     ApexRun.on(place, "bench growth --modes warm").ended(64).complained("hot, cold and etcd");
     ApexRun.on(place, "bench growth --keys 500").ended(64).complained("--keys");
   }

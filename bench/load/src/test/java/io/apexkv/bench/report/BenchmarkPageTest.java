@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,10 +19,10 @@ class BenchmarkPageTest {
   private static final String COMPARE = "bench compare put-1 --systems etcd,redis";
   private static final List<Figure> RESULTS =
       List.of(
-          new Figure.Pair(2000, 500).atLeast(Figure.NO_TARGET, "put-1", "etcd", "/s"),
-          new Figure.Pair(2000, 4000).atLeast(Figure.NO_TARGET, "put-1", "redis", "/s"),
-          new Figure.Pair(3, 60).atMost(Figure.NO_TARGET, "put-1, p99", "etcd", "ms"),
-          new Figure.Pair(3, 0.2).atMost(Figure.NO_TARGET, "put-1, p99", "redis", "ms"));
+          new Figure.Pair(2000, 500).higherIsBetter("put-1", "etcd", "/s"),
+          new Figure.Pair(2000, 4000).higherIsBetter("put-1", "redis", "/s"),
+          new Figure.Pair(3, 60).lowerIsBetter("put-1, p99", "etcd", "ms"),
+          new Figure.Pair(3, 0.2).lowerIsBetter("put-1, p99", "redis", "ms"));
   private static final String TEXT =
       """
       Run `./apex bench all`, or:
@@ -88,7 +89,8 @@ class BenchmarkPageTest {
 
   @Test
   void aReportThatLacksASystemGivesNoFigures() {
-    String whole = ReportJson.of(RESULTS).replaceFirst("\\{", "{\"results\":[{\"a\":[1]}],");
+    String whole =
+        ReportJson.of(RESULTS, Map.of()).replaceFirst("\\{", "{\"results\":[{\"a\":[1]}],");
     assertEquals(RESULTS, ReportJson.readFigures(whole));
     assertEquals(
         List.of(),
@@ -111,8 +113,7 @@ class BenchmarkPageTest {
 
   @Test
   void loadsGetReadableNamesAndOneNodeGetsItsOwnRow() {
-    Figure single =
-        new Figure.Pair(2000, 5000).atLeast(Figure.NO_TARGET, "put-1", "one-node", "/s");
+    Figure single = new Figure.Pair(2000, 5000).higherIsBetter("put-1", "one-node", "/s");
     List<Figure> rows = FigureTable.readable(List.of(RESULTS.get(0), RESULTS.get(1), single));
     assertEquals(
         List.of(

@@ -1,0 +1,365 @@
+package io.apexkv.bench.growth;
+
+import io.apexkv.bench.Figure;
+import io.apexkv.bench.etcd.ParallelCalls;
+import io.apexkv.bench.growth.CostMeter.Cost;
+import io.apexkv.bench.growth.Script.Section;
+import io.apexkv.bench.rivals.Rival;
+import io.apexkv.console.shell.Deadline;
+import io.apexkv.console.text.ProgressLine;
+import io.apexkv.console.text.StatusLine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToDoubleFunction;
+
+/** Plays scripts on small and large stores in turns, and collects the figures. */
+public final class GrowthRun {
+
+  private static final Duration TURN = Duration.ofMillis(40);
+  private static final Duration WARM_UP_TURN = Duration.ofMillis(100);
+  private static final Duration BYSTANDER_PAUSE = Duration.ofMillis(5);
+
+  /** A store skips further turns of an operation once its turns have taken this long per round. */
+  private static final double SLOW_TURN_MILLIS = 250;
+
+  /** A turn with fewer runs takes up to three times as long, so that idle time weighs less. */
+  private static final int MIN_RUNS = 10;
+
+  private static final double BLOCK_KIB = 4;
+
+  /**
+   * @param keys of the large data set
+   * @param factor how many times smaller the small sizes are
+   * @param scale multiplies all other sizes
+   */
+  public record Sizes(int keys, int factor, double scale) {
+
+    /** Rounded down, because scripts write keys by the hundred, and take fifths. */
+    int keys(boolean isLarge) {
+      return keys / (isLarge ? 1 : factor) / 500 * 500;
+    }
+
+    int of(Section section, boolean isLarge) {
+      int scaled = (int) Math.max(1, section.size() * scale / (isLarge ? 1 : factor));
+      return section.size() == 0 ? keys(isLarge) : scaled;
+    }
+  }
+
+  /** What to measure: operations by their client or the beginning of their name, and modes. */
+  public record Plan(List<String> words, List<String> modes, Sizes sizes, int rounds) {
+
+    boolean has(String mode, Script script, Section section) {
+      return switch (mode) {
+        case Store.HOT ->
+            modes.contains(mode)
+                || (modes.contains(Store.ETCD) && script.name().equals(Store.ETCD));
+        case Store.COLD -> modes.contains(mode) && section.has("disk");
+        default -> section.has("peer");
+      };
+    }
+
+    List<String> operations(Script script, Section section) {
+      boolean hasMode = has(Store.HOT, script, section) || has(Store.COLD, script, section);
+      return hasMode ? section.chosen(words) : List.of();
+    }
+
+    int count(Script script) {
+      return script.sections().stream().mapToInt(one -> operations(script, one).size()).sum();
+    }
+  }
+
+  /** One store's turns of an operation. */
+  private static final class Turns {
+    final List<CompletableFuture<Cost>> costs = new ArrayList<>();
+    CompletableFuture<Double> waitMillis = CompletableFuture.completedFuture(0.0);
+    double spentMillis;
+
+    double median(ToDoubleFunction<Cost> metric) {
+      return Figure.Pair.median(
+          costs.stream().map(CompletableFuture::join).mapToDouble(metric).toArray());
+    }
+  }
+
+  private final List<Figure> figures;
+  private final Map<String, String> absent;
+  private final List<String> failures;
+  private final Plan plan;
+  private final ProgressLine progress;
+  private final Map<Store, Double> usualWaitMillis = new HashMap<>();
+  private int done;
+  private int total;
+
+  /** Adds to the figures, to the peers and languages that can't run, and to the failures. */
+  public GrowthRun(
+      Plan plan,
+      ProgressLine progress,
+      List<Figure> figures,
+      Map<String, String> absent,
+      List<String> failures) {
+    this.figures = figures;
+    this.absent = absent;
+    this.failures = failures;
+    this.plan = plan;
+    this.progress = progress;
+  }
+
+  public void run(List<Script> scripts, Path directory) throws IOException {
+    total = scripts.stream().mapToInt(plan::count).sum();
+    for (Script script : scripts.stream().filter(one -> plan.count(one) > 0).toList()) {
+      List<Store> stores = new ArrayList<>();
+      try {
+        show("starting the servers");
+        for (String mode : modesOf(script)) {
+          stores.add(new Store(script, mode, false, plan.sizes(), directory));
+          stores.add(new Store(script, mode, true, plan.sizes(), directory));
+        }
+        usualWaitMillis.clear();
+        for (Section section : script.sections()) {
+          try {
+            play(script, section, stores);
+          } catch (IOException | UncheckedIOException failed) {
+            if (section.operations().isEmpty()) {
+              throw failed;
+            }
+            fail("the set-up of " + section.operations().getFirst(), failed);
+          }
+        }
+      } finally {
+        for (Store store : stores) {
+          store.close();
+        }
+      }
+    }
+  }
+
+  private List<String> modesOf(Script script) {
+    Rival.Kind peer = script.name().equals(Store.ETCD) ? Rival.etcd() : Rival.redis();
+    List<String> modes = new ArrayList<>(List.of(Store.HOT, Store.COLD, peer.name()));
+    modes.removeIf(
+        mode ->
+            script.sections().stream()
+                .noneMatch(
+                    one -> plan.has(mode, script, one) && !plan.operations(script, one).isEmpty()));
+    if (peer.missing() != null && modes.remove(peer.name())) {
+      absent.put(peer.name(), "this machine has no " + peer.missing());
+    }
+    return modes;
+  }
+
+  private void play(Script script, Section section, List<Store> all) throws IOException {
+    List<String> operations = plan.operations(script, section);
+    boolean isSetUp = section.operations().isEmpty();
+    if (!isSetUp && (operations.isEmpty() || !canRun(section.client()))) {
+      done += operations.size();
+      return;
+    }
+    List<Store> stores =
+        all.stream().filter(one -> isSetUp || plan.has(one.mode, script, section)).toList();
+    Section base = script.sections().getFirst();
+    show(isSetUp ? "preparing the stores" : "preparing " + operations.getFirst());
+    runUntimed(section, "first", stores);
+    if (section.has("disk") && usualWaitMillis.isEmpty()) {
+      warmUp(base, base, "usual", stores)
+          .forEach((store, turns) -> usualWaitMillis.put(store, turns.waitMillis.join()));
+    }
+    for (String operation : operations) {
+      show(operation);
+      try {
+        addFigures(section, operation, measure(base, section, operation, stores));
+      } catch (IOException | RuntimeException failed) {
+        fail(operation, failed);
+      }
+      done++;
+    }
+    for (Store store : stores) {
+      store.disconnect();
+    }
+    runUntimed(section, "last", stores);
+  }
+
+  private void fail(String what, Exception failed) {
+    failures.add(what + " failed: " + Objects.requireNonNullElse(failed.getMessage(), failed));
+    progress.say(failures.getLast());
+  }
+
+  private boolean canRun(String client) {
+    if (DriverSession.LANGUAGES.contains(client) && !absent.containsKey(client)) {
+      show("building the driver of " + client);
+      absent.compute(client, (_, _) -> DriverSession.prepare(client));
+    }
+    return !DriverSession.LANGUAGES.contains(client) || !absent.containsKey(client);
+  }
+
+  /** Through the meter, so that the next turn waits for the background work. */
+  private static void runUntimed(Section section, String label, List<Store> stores)
+      throws IOException {
+    if (section.steps(label).isEmpty()) {
+      return;
+    }
+    ParallelCalls.perSecond(
+        Runtime.getRuntime().availableProcessors(),
+        stores.size(),
+        number -> {
+          Store store = stores.get(stores.size() - 1 - number); // a large one first
+          CostMeter.Work work =
+              () -> {
+                store.run(section, label, store.session(section));
+                return 1;
+              };
+          var _ = store.meter.measure(work, List.of(), section.usualLinger());
+        });
+  }
+
+  private Map<Store, Turns> measure(Section base, Section section, String name, List<Store> stores)
+      throws IOException {
+    Map<Store, Turns> turns = warmUp(base, section, name, stores);
+    turns.values().forEach(one -> one.spentMillis = 0);
+    for (int round = 0; round < (section.has("once") ? 1 : plan.rounds()); round++) {
+      List<Store> due = due(stores, turns, plan.rounds());
+      runUntimed(section, name + " each", due);
+      for (Store store : due) {
+        Turns own = Objects.requireNonNull(turns.get(store));
+        own.costs.add(turn(section, name, store, TURN, own));
+      }
+    }
+    return turns;
+  }
+
+  /** Two turns, or a slow one. The large stores have a bystander, whose last turn counts. */
+  private static Map<Store, Turns> warmUp(
+      Section base, Section section, String name, List<Store> stores) throws IOException {
+    Map<Store, Turns> turns = new LinkedHashMap<>();
+    stores.forEach(store -> turns.put(store, new Turns()));
+    for (int round = 0; round < (section.has("once") ? 1 : 2); round++) {
+      List<Store> due = due(stores, turns, 1);
+      runUntimed(section, name + " each", due);
+      for (Store store : due) {
+        Turns own = Objects.requireNonNull(turns.get(store));
+        AtomicReference<Deadline> end = new AtomicReference<>(Deadline.after(Duration.ofDays(1)));
+        if (store.isLarge && !store.isPeer() && (section.has("disk") || section.equals(base))) {
+          Session session = store.bystander(base);
+          own.waitMillis =
+              CompletableFuture.supplyAsync(
+                  () -> longestWaitMillis(base, store, session, end),
+                  Thread.ofPlatform().daemon()::start);
+        }
+        try {
+          var _ = turn(section, name, store, store.isPeer() ? TURN : WARM_UP_TURN, own);
+        } finally {
+          end.set(Deadline.after(section.has("once") ? section.linger() : Duration.ZERO));
+        }
+      }
+      turns.values().forEach(own -> own.waitMillis.join());
+    }
+    return turns;
+  }
+
+  private static List<Store> due(List<Store> stores, Map<Store, Turns> turns, int rounds) {
+    return stores.stream()
+        .filter(
+            one -> Objects.requireNonNull(turns.get(one)).spentMillis < rounds * SLOW_TURN_MILLIS)
+        .toList();
+  }
+
+  /** Repeats an operation for so long, unless each run needs its own preparation. */
+  private static CompletableFuture<Cost> turn(
+      Section section, String name, Store store, Duration length, Turns turns) throws IOException {
+    Session session = store.session(section);
+    boolean repeats = !section.has("once") && section.steps(name + " each").isEmpty();
+    CostMeter.Work work =
+        () -> {
+          long beganNanos = System.nanoTime();
+          int runs = 0;
+          do {
+            store.run(section, name, session);
+            runs++;
+          } while (repeats
+              && System.nanoTime() - beganNanos < length.toNanos() * (runs < MIN_RUNS ? 3 : 1));
+          turns.spentMillis += (System.nanoTime() - beganNanos) / 1e6;
+          return runs * store.usualCount(section, section.steps(name).getFirst());
+        };
+    return store.meter.measure(work, session.pids(), section.linger());
+  }
+
+  private static double longestWaitMillis(
+      Section base, Store store, Session session, AtomicReference<Deadline> end) {
+    long longest = 0;
+    do {
+      long sentNanos = System.nanoTime();
+      try {
+        store.run(base, "bystander", session);
+      } catch (IOException failed) {
+        throw new UncheckedIOException("the bystander's " + failed.getMessage(), failed);
+      }
+      longest = Math.max(longest, System.nanoTime() - sentNanos);
+      CostMeter.sleep(BYSTANDER_PAUSE);
+    } while (!end.get().hasPassed());
+    return longest / 1e6;
+  }
+
+  /** The stores come in pairs, the small one first. The peer is the last pair. */
+  private void addFigures(Section section, String operation, Map<Store, Turns> turns) {
+    List<Store> stores = List.copyOf(turns.keySet());
+    List<Turns> all = List.copyOf(turns.values());
+    List<Figure> added = new ArrayList<>();
+    for (int i = 0; i < stores.size() && !stores.get(i).isPeer(); i += 2) {
+      Store store = stores.get(i + 1);
+      String name = operation + " " + store.mode + ", ";
+      Turns small = all.get(i);
+      Turns large = all.get(i + 1);
+      var size = new Figure.Pair(store.size(section), stores.get(i).size(section));
+      added.add(size.lowerIsBetter(name + "size", "small", section.unit()));
+      added.add(pair(large, small, Cost::cpuMillis).lowerIsBetter(name + "CPU", "small", "ms"));
+      added.add(pair(large, small, Cost::wallMillis).lowerIsBetter(name + "wall", "small", "ms"));
+      if (store.mode.equals(Store.COLD)) {
+        Figure.Pair read = pair(large, small, cost -> Math.max(BLOCK_KIB, cost.readKib()));
+        added.add(read.lowerIsBetter(name + "read", "small", "KiB"));
+      }
+      if (section.has("disk")) {
+        var wait =
+            new Figure.Pair(large.waitMillis.join(), usualWaitMillis.getOrDefault(store, 0.0));
+        added.add(wait.lowerIsBetter(name + "wait", "usual", "ms"));
+      }
+      String peer = stores.getLast().mode;
+      if (stores.getLast().isPeer()) {
+        Figure.Pair first = pair(small, all.get(all.size() - 2), Cost::cpuMillis);
+        added.add(first.lowerIsBetter(name + "small CPU", peer, "ms"));
+        added.add(
+            pair(large, all.getLast(), Cost::cpuMillis)
+                .lowerIsBetter(name + "large CPU", peer, "ms"));
+      }
+    }
+    figures.addAll(added);
+    if (!progress.moves()) { // so that the log of an interrupted run has its results
+      added.stream()
+          .filter(one -> one.name().endsWith("CPU"))
+          .forEach(
+              one ->
+                  progress.show(
+                      "  %s: %.4f ms, %s %.4f"
+                          .formatted(one.name(), one.ours(), one.against(), one.other())));
+    }
+  }
+
+  private static Figure.Pair pair(Turns ours, Turns other, ToDoubleFunction<Cost> metric) {
+    return new Figure.Pair(ours.median(metric), other.median(metric));
+  }
+
+  private void show(String text) {
+    if (progress.moves()) {
+      progress.show(StatusLine.bar(done, total) + text);
+    } else {
+      progress.show("%d s: %s".formatted(progress.elapsedSeconds(), text));
+    }
+  }
+}
