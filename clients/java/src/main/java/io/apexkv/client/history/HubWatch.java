@@ -75,13 +75,13 @@ public final class HubWatch {
 
   final HubStream stream;
   final Query query;
+  final long serial;
 
   /** The sort key among unsynced watches. It changes only while the watch is in no queue. */
   long queuePosition;
 
   private final WatchHub hub;
   private final Listener listener;
-  private final long serial;
 
   /** The lowest revision that the watch still needs. While it is synced, the tail may be ahead. */
   private long next;
