@@ -157,8 +157,11 @@ final class ExpiryTicks {
     return false;
   }
 
+  /** The client libraries ask for an index too, several times a second while they watch. */
   private boolean isBackup(Request read) {
-    return read.command == ClientCommand.READ_INDEX && !read.isQuestion() && raft.time().isOn();
+    return read.command == ClientCommand.READ_INDEX
+        && (read.ordered() || (read.forwarded() && !read.isQuestion()))
+        && raft.time().isOn();
   }
 
   /**

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -192,8 +193,19 @@ final class DowntimeTest {
     put();
     cluster.mini.run(100);
     long written = cluster.leader().kernel.view(1).lastIndex();
-    MiniClient client = cluster.client();
-    assertEquals("0x32", client.ask(ClientCommand.READ_INDEX, new Payload().u64(1)));
-    assertEquals(written + 1, cluster.leader().kernel.view(1).appliedIndex());
+    for (MiniServer server : List.of(cluster.leader(), cluster.mini.follower(1))) {
+      MiniClient backup = MiniClient.ordered(cluster.mini, server, 1000);
+      assertEquals("0x32", backup.ask(ClientCommand.READ_INDEX, new Payload().u64(1)));
+      assertEquals(++written, cluster.leader().kernel.view(1).appliedIndex());
+    }
+  }
+
+  @Test
+  void theChecksOfAWatchTakeNoEntry() {
+    put();
+    cluster.mini.run(100);
+    long written = cluster.leader().kernel.view(1).lastIndex();
+    assertEquals("0x32", cluster.client().ask(ClientCommand.READ_INDEX, new Payload().u64(1)));
+    assertEquals(written, cluster.leader().kernel.view(1).lastIndex());
   }
 }

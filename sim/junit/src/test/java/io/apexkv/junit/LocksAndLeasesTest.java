@@ -11,6 +11,11 @@ import io.apexkv.client.FencedException;
 import io.apexkv.client.Lease;
 import io.apexkv.client.Lock;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.WorldObserver;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +41,33 @@ class LocksAndLeasesTest {
       lock.fenced().put("k", "1");
     }
     assertTrue(other.tryLock("l", LIVES, Duration.ZERO).isPresent(), "no ticket was left behind");
+  }
+
+  @ApexTest(seeds = 1)
+  void aWaiterChecksABusyLeaderOnlyOnceASecond(ApexClient client, SimulatedCluster cluster) {
+    Lock held = client.lock("l", LIVES);
+    var waiter = cluster.newClient().tryLockAsync("l", LIVES, ApexClient.FOREVER);
+    cluster.advance(Duration.ofSeconds(1));
+    CheckCounter checks = new CheckCounter();
+    cluster.world().observe(checks);
+
+    for (long start = cluster.nowNanos(); millisSince(start, cluster) < 10_000; ) {
+      client.put("k", "v");
+      cluster.advance(Duration.ofMillis(100));
+    }
+
+    assertTrue(checks.count >= 9 && checks.count <= 11, checks.count + " checks");
+    held.close();
+    assertTrue(cluster.await(waiter).isPresent());
+  }
+
+  private static final class CheckCounter implements WorldObserver {
+    int count;
+
+    @Override
+    public void replied(SimNode node, ByteBuffer frame, int offset) {
+      count += ClientFrame.command(frame, offset) == ClientAnswer.INDEX ? 1 : 0;
+    }
   }
 
   @ApexTest(seeds = 3)

@@ -11,7 +11,7 @@ final class LagCheck extends WatchCore.Sleeper {
   /** Checks in the time of one attempt: with the usual settings, one in 250 ms. */
   private static final int CHECKS_AN_ATTEMPT = 6;
 
-  /** It pauses so many times as long while nothing happens in the group. */
+  /** It pauses so many times as long while no stream has a reason to doubt its node. */
   private static final int IDLE_FACTOR = 4;
 
   final List<WatchStream> streams = new ArrayList<>();
@@ -43,9 +43,9 @@ final class LagCheck extends WatchCore.Sleeper {
         watches.nowNanos() + watches.settings.operationTimeoutNanos(),
         outcome -> {
           long index = outcome instanceof Outcome.Index read ? read.index() : WatchStream.UNKNOWN;
-          boolean isIdle = index == lastIndex;
+          boolean isIdle = true;
           for (WatchStream stream : checked) {
-            isIdle &= stream.check(index);
+            isIdle &= stream.check(index, lastIndex);
           }
           lastIndex = index;
           pause(isIdle);

@@ -146,6 +146,10 @@ public final class WatchRequest {
     return new WatchRequest(key, options, version, position, windowBytes, Turns.SHARED, token);
   }
 
+  boolean isTicket() {
+    return token != 0;
+  }
+
   boolean sharesTurns() {
     return turns == Turns.SHARED;
   }
@@ -196,12 +200,12 @@ public final class WatchRequest {
   ByteBuffer frame(long group, long after, boolean isFromNow, int creditBytes) {
     int payload = ClientFrame.HEADER_BYTES;
     int keyEnd = payload + WatchFrames.KEY + key.length;
-    boolean hasToken = token != 0;
     ByteBuffer frame =
-        hasToken
+        isTicket()
             ? ByteBuffer.allocate(keyEnd + Long.BYTES).putLong(keyEnd, token)
             : ByteBuffer.allocate(keyEnd);
-    int moreOptions = (isFromNow ? WatchFrames.FROM_NOW : 0) | (hasToken ? WatchFrames.TICKET : 0);
+    int moreOptions =
+        (isFromNow ? WatchFrames.FROM_NOW : 0) | (isTicket() ? WatchFrames.TICKET : 0);
     return frame
         .putLong(payload + WatchFrames.GROUP, group)
         .putLong(payload + WatchFrames.AFTER, after)

@@ -261,9 +261,9 @@ final class WatchStream extends WatchCore.Sleeper {
    * The leader has told its index, or {@link #UNKNOWN}. A stream that is behind it asks its node.
    * So its place also moves while its keys are quiet, and stays within the history.
    *
-   * @return whether the stream was up to date
+   * @return whether the next check may wait longer
    */
-  boolean check(long index) {
+  boolean check(long index, long lastIndex) {
     inbox.checked(group, index != UNKNOWN, watches.settings.operationTimeoutNanos());
     Visit at = visit;
     if (index != UNKNOWN && index < checkedVersion) {
@@ -276,11 +276,16 @@ final class WatchStream extends WatchCore.Sleeper {
         at.owedSinceNanos = watches.nowNanos();
       }
       askForMore(at);
-      return false;
+      return index != UNKNOWN && waitsAtLeader(at);
     } else if (at != null && at.isTaken) {
       endRound();
     }
-    return true;
+    return index == lastIndex;
+  }
+
+  /** A leader does not lag, and the checks of a long queue must not outnumber its handovers. */
+  private boolean waitsAtLeader(Visit at) {
+    return inbox.request.isTicket() && at.isTaken && at.link == watches.core.topology.leader(group);
   }
 
   /** A node has proved to be of use. To take the watch is not enough: it may be cut off. */
