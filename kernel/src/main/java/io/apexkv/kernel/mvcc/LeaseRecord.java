@@ -60,7 +60,7 @@ final class LeaseRecord {
 
   /** A step that stores the lease with a new expiry time. */
   boolean store(ApplyContext context, long millis) {
-    if (!remove(context)) {
+    if (!unindex(context)) {
       return false;
     }
     indexedMillis = millis;
@@ -77,11 +77,18 @@ final class LeaseRecord {
 
   /** A step that deletes the lease, but not its keys. */
   boolean remove(ApplyContext context) {
+    boolean isDone = unindex(context);
+    if (isDone) {
+      context.delete(key.lease(metadata.id, id));
+    }
+    return isDone;
+  }
+
+  private boolean unindex(ApplyContext context) {
     if (!context.pinForWrite(key.lease(metadata.id, id))
         || !context.pinForWrite(key.expiry(metadata.id, indexedMillis, id))) {
       return false;
     }
-    context.delete(key.lease(metadata.id, id));
     context.delete(key.expiry(metadata.id, indexedMillis, id));
     context.endStep();
     return true;

@@ -49,7 +49,7 @@ public final class MvccReader {
     range =
         new RangeRead(
             metadata, context, reader, page, new HeadScan(metadata, cursor, counts, knobs));
-    changes = new WatchRead(metadata, context, reader, page);
+    changes = new WatchRead(metadata, context, reader, page, knobs);
     comparison = new CompareRead(metadata, context, page);
     transaction = new TxnPlanner(context, metadata, new StepPrefetcher(engine, metadata));
     leases = new LeaseRead(engine, metadata, cursor, page);

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.mvcc;
 
+import io.apexkv.kernel.Knob;
+import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.store.Cursor.State;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
@@ -16,11 +18,15 @@ final class WatchRead {
   /** A watch of one key that is further behind searches the key's versions for its next change. */
   private static final int MAX_SCANNED_REVISIONS = 16;
 
+  /** It searches again after it has spent this fraction of a page's visits on other keys. */
+  private static final int MAX_SEEKS = 32;
+
   private final KeyspaceMetadata metadata;
   private final KeyspaceCursor cursor;
   private final PointReader reader;
   private final ResponsePage page;
   private final VersionChain chain;
+  private final int maxMisses;
   private final MvccKey item = new MvccKey();
   private final ByteRange key = new ByteRange();
   private final VersionHeader change = new VersionHeader();
@@ -36,12 +42,21 @@ final class WatchRead {
   private boolean isFull;
   private boolean isSeeking;
 
-  WatchRead(KeyspaceMetadata metadata, ReadContext context, PointReader reader, ResponsePage page) {
+  /** The consecutive changes of other keys that it has just examined. */
+  private int misses;
+
+  WatchRead(
+      KeyspaceMetadata metadata,
+      ReadContext context,
+      PointReader reader,
+      ResponsePage page,
+      Knobs knobs) {
     this.metadata = metadata;
     this.reader = reader;
     this.page = page;
     cursor = context.cursor();
     chain = new VersionChain(context, metadata);
+    maxMisses = knobs.get(Knob.MVCC_PAGE_VISITS) / MAX_SEEKS;
   }
 
   /** Returns the status. */
@@ -50,6 +65,7 @@ final class WatchRead {
     newest = metadata.revision;
     hasPrevious = wanted.has(RevisionClause.HAS_PREVIOUS);
     isFull = false;
+    misses = 0;
     isSeeking = wanted.isOneKey() && newest - wanted.number() > MAX_SCANNED_REVISIONS;
     chain.close();
     cursor.beginChanges(metadata.id, change.id.set(wanted.number(), wanted.position()), newest);
@@ -60,10 +76,7 @@ final class WatchRead {
 
   /** Whether the page is done. */
   boolean resume(RevisionClause wanted) {
-    if (isSeeking && !seek(wanted)) {
-      return false;
-    }
-    for (; cursor.peekChange() == State.ITEM; cursor.advance()) {
+    for (; (!isSeeking || seek(wanted)) && cursor.peekChange() == State.ITEM; cursor.advance()) {
       change.read(cursor.item());
       isFull = !page.mayVisit();
       boolean isWanted = wanted.covers(VersionHeader.keyOfChange(cursor.item(), key));
@@ -76,9 +89,11 @@ final class WatchRead {
       }
       hasPrevious = false;
       page.visit();
+      misses = isWanted ? 0 : misses + 1;
+      isSeeking = misses > maxMisses && wanted.isOneKey();
     }
     page.setNumbers(nextRevision(wanted), 0);
-    return cursor.peekChange() == State.END;
+    return !isSeeking && cursor.peekChange() == State.END;
   }
 
   /** If the finished page is empty and up to date, advances the request to future changes. */
@@ -90,13 +105,17 @@ final class WatchRead {
     return isIdle;
   }
 
-  /** Moves the cursor to the first change of the key. */
+  /** Moves the cursor to the next change of the key. Only a page's first search is free. */
   private boolean seek(RevisionClause wanted) {
     isSeeking = !chain.openKey(wanted.key()) || !chain.seekBefore(change.id);
     if (!isSeeking) {
       ChangeId first = chain.successor.isNone() ? change.id.set(newest + 1, 0) : chain.successor;
       cursor.beginChanges(metadata.id, first, newest);
-      page.renewVisits();
+      if (misses == 0) {
+        page.renewVisits();
+      }
+      misses = 0;
+      chain.close();
     }
     return !isSeeking;
   }

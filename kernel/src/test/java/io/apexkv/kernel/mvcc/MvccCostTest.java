@@ -138,10 +138,11 @@ final class MvccCostTest {
   @Test
   void aWatchOfOneKeySkipsTheChangesOfOthers() {
     fill(0, KEYS, 1, 0);
+    fill(0, KEYS, 1, 0);
 
-    Reply page = read(MiniHistory.changes(key(KEYS - 1), 1, 0));
+    Reply page = read(MiniHistory.changes(key(KEYS / 2), 1, 0));
 
-    assertEquals(1, page.rows().size());
+    assertEquals(2, page.rows().size());
     assertEquals(page.revision() + 1, page.number());
   }
 
