@@ -67,7 +67,7 @@ public final class ReadStepRequests implements CommandHandler {
       set = open(request, group, step, ReadStep.hasSpan(frame, payload), text);
     }
     if (set != null) {
-      sets.refresh(set, step.hold());
+      sets.refresh(set, step);
       if (!answers.refuses(request, problem(group, set))) {
         group.reads().addStep(request, step, set, frame, payload);
       }

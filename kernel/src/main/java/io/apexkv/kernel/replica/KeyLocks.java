@@ -83,10 +83,7 @@ public final class KeyLocks {
   }
 
   /** See {@link ReadSets#holds}. */
-  public boolean isHeld(
-      KeySet keys, long sinceNanos, boolean isPrepare, boolean hasLocks, boolean isLaterSlice) {
-    ByteBuffer sliceStart = isLaterSlice ? keys.lowestKey() : null;
-    ReadSets.Writer writer = new ReadSets.Writer(sinceNanos, isPrepare, hasLocks, sliceStart);
+  public boolean isHeld(KeySet keys, ReadSets.Writer writer) {
     long group = applier.raft().view().group();
     for (ByteBuffer key : keys.keys()) {
       long hash = applier.machine().engine().hash(key, 0, key.capacity());

@@ -15,6 +15,7 @@ import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LogThrottle;
 import io.apexkv.kernel.replica.ProposalGate;
 import io.apexkv.kernel.state.KeySet;
+import io.apexkv.kernel.watch.ReadSets.Writer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorCause;
@@ -189,8 +190,9 @@ public final class HeldRequests {
     KeySet written = KeySet.ofFrame(frame, offset, length);
     boolean isStep = ClientFrame.command(frame, offset) == ClientCommand.TXN_STEP;
     boolean hasLocks = TxnStep.hasLocks(frame, offset);
-    boolean isLaterSlice = TxnStep.sliceOf(frame, offset) > 0;
-    return group.locks().isHeld(written, clock.nowNanos(), isStep, hasLocks, isLaterSlice);
+    ByteBuffer sliceStart = TxnStep.sliceOf(frame, offset) > 0 ? written.lowestKey() : null;
+    Writer writer = new Writer(clock.nowNanos(), isStep, hasLocks, sliceStart);
+    return group.locks().isHeld(written, writer);
   }
 
   /**
@@ -355,10 +357,7 @@ public final class HeldRequests {
     if (held.read
         || !group.locks().hasHolds()
         || !group.raft().isLeader()
-        || !group
-            .locks()
-            .isHeld(
-                keysOf(held), sinceNanos, isStep(held.request), held.hasLocks, held.isLaterSlice)) {
+        || !group.locks().isHeld(keysOf(held), writerOf(held, sinceNanos))) {
       release(line, held, here);
     } else if (held.waitsForKeys && !group.gate().isPaused()) {
       held.delayedSinceNanos = sinceNanos;
@@ -367,6 +366,11 @@ public final class HeldRequests {
       release(
           line, held, (waited, _, _) -> answers.error(waited, ErrorCause.TXN_CONFLICT.message()));
     }
+  }
+
+  private Writer writerOf(ForwardedRequest held, long sinceNanos) {
+    ByteBuffer sliceStart = held.isLaterSlice ? keysOf(held).lowestKey() : null;
+    return new Writer(sinceNanos, isStep(held.request), held.hasLocks, sliceStart);
   }
 
   private boolean isPaused(GroupService group, ForwardedRequest held) {

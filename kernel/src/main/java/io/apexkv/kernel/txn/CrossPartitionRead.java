@@ -128,27 +128,30 @@ final class CrossPartitionRead {
     boolean isValidating = plan.isComplete();
     int validation = ignoresExpiry ? ReadStep.VALIDATE_WRITES : ReadStep.VALIDATE;
     code = isValidating ? validation : ReadStep.COLLECT;
-    Hold hold = holdsKeys && !needsTurn() ? firmHold() : Hold.NONE;
+    Hold hold = holdsKeys && !needsTurn() ? Hold.FIRM : Hold.NONE;
+    boolean drains = hold != Hold.NONE && drains();
     for (ReadPart part : plan.parts) {
       boolean needsRefresh = clock.nowNanos() - part.sentNanos >= coordinator.refreshNanos;
-      if (isValidating || !part.isComplete() || part.hold != hold || needsRefresh) {
-        send(part, hold);
+      boolean changesHold = part.hold != hold || part.drains != drains;
+      if (isValidating || !part.isComplete() || changesHold || needsRefresh) {
+        part.hold = hold;
+        part.drains = drains;
+        send(part);
       }
-      if (part.isLocked && hold.isFirm()) {
-        // The intent's owner locks its partitions in ascending order.
-        hold = hold.drains() ? Hold.DRAINING_YIELDING : Hold.YIELDING;
+      if (part.isLocked && hold == Hold.FIRM) {
+        hold = Hold.YIELDING; // the intent's owner locks its partitions in ascending order
       }
     }
   }
 
   /** A cut cannot succeed while it meets an intent, so only PREPAREs need to wait then. */
-  private Hold firmHold() {
+  private boolean drains() {
     for (ReadPart part : plan.parts) {
       if (plan.span != null && part.isLocked) {
-        return Hold.DRAINING;
+        return true;
       }
     }
-    return Hold.FIRM;
+    return false;
   }
 
   private boolean needsTurn() {
@@ -173,8 +176,7 @@ final class CrossPartitionRead {
     return true;
   }
 
-  private void send(ReadPart part, Hold hold) {
-    part.hold = hold;
+  private void send(ReadPart part) {
     part.sentNanos = clock.nowNanos();
     part.isOpen = true;
     unanswered++;

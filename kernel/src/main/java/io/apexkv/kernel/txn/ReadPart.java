@@ -20,6 +20,7 @@ final class ReadPart {
 
   // The last step.
   ReadStep.Hold hold = ReadStep.Hold.NONE;
+  boolean drains;
   long sentNanos;
 
   private final long id;
@@ -51,7 +52,7 @@ final class ReadPart {
   }
 
   private ReadStep step(int code, int round) {
-    return new ReadStep(code, id, round, since, hold);
+    return new ReadStep(code, id, round, since, hold, drains);
   }
 
   /** Takes the answer to a step; returns whether it has replaced earlier results. */

@@ -43,6 +43,7 @@ public final class ReadSet {
   final int[] previous;
 
   ReadStep.Hold hold = ReadStep.Hold.NONE;
+  boolean drains;
   long heldSinceNanos;
   long lastStepNanos;
 

@@ -121,9 +121,10 @@ public final class ReadSets {
   }
 
   /** Keeps a set open, and sets its hold. */
-  public void refresh(ReadSet set, ReadStep.Hold hold) {
+  public void refresh(ReadSet set, ReadStep step) {
     set.lastStepNanos = clock.nowNanos();
-    setHold(set, hold);
+    set.drains = step.drains();
+    setHold(set, step.hold());
   }
 
   private void setHold(ReadSet set, ReadStep.Hold hold) {
@@ -225,7 +226,7 @@ public final class ReadSets {
   /** A writer passes the holds that began after it, so a stream of readers cannot starve it. */
   private boolean delays(ReadSet set, long group, Writer writer) {
     return set.group == group
-        && (writer.hasLocks ? set.hold.isFirm() : set.hold != ReadStep.Hold.NONE)
+        && (writer.hasLocks ? set.hold == ReadStep.Hold.FIRM : set.hold != ReadStep.Hold.NONE)
         && !mayWaitFor(set, writer)
         && set.heldSinceNanos <= writer.sinceNanos
         && clock.nowNanos() - writer.sinceNanos < maxDelayNanos(set, writer);
@@ -235,7 +236,7 @@ public final class ReadSets {
     if (set.span == null) {
       return holdNanos;
     }
-    return writer.isPrepare ? drainNanos() : set.hold.drains() ? 0 : holdNanos;
+    return writer.isPrepare ? drainNanos() : set.drains ? 0 : holdNanos;
   }
 
   /** Slices lock in ascending order, so the owner of a key can wait only for slices above it. */

@@ -21,8 +21,10 @@ import java.util.List;
  * @param id identifies the read set
  * @param round counts the read's rounds, from 1
  * @param since the round of the coordinator's last page; 0 if it has none
+ * @param drains whether the hold delays only PREPAREs, while a cut waits for intents in some
+ *     partition. It adds 4 to the hold's byte, and needs level 5.
  */
-public record ReadStep(int code, long id, int round, int since, Hold hold) {
+public record ReadStep(int code, long id, int round, int since, Hold hold, boolean drains) {
   /** Opens or updates a read set, and reads a page. Leadership is not confirmed. */
   public static final int COLLECT = 16;
 
@@ -68,24 +70,14 @@ public record ReadStep(int code, long id, int round, int since, Hold hold) {
   public static final int CLAUSES = Long.BYTES + TxnStep.BODY + HEAD_BYTES;
 
   private static final List<Hold> HOLDS = List.of(Hold.values());
+  private static final int DRAINS = 4;
 
   /** Which new writers of its keys a read set delays. */
   public enum Hold {
     NONE,
     /** All but transactions with locks in other partitions, because the read may wait for those. */
     YIELDING,
-    FIRM,
-    /** Only PREPAREs, while a cut waits for intents in some partition. It needs level 5. */
-    DRAINING,
-    DRAINING_YIELDING;
-
-    public boolean isFirm() {
-      return this == FIRM || this == DRAINING;
-    }
-
-    public boolean drains() {
-      return this == DRAINING || this == DRAINING_YIELDING;
-    }
+    FIRM
   }
 
   /** Whether the payload of a TXN_STEP is a step of a read, with a valid head. */
@@ -93,7 +85,7 @@ public record ReadStep(int code, long id, int round, int since, Hold hold) {
     int code = length < CLAUSES ? 0 : TxnStep.step(buffer, payload + Long.BYTES);
     return code >= COLLECT
         && code <= COLLECT_SPAN
-        && Byte.toUnsignedInt(buffer.get(payload + CLAUSES - 1)) < HOLDS.size();
+        && (Byte.toUnsignedInt(buffer.get(payload + CLAUSES - 1)) & ~DRAINS) < HOLDS.size();
   }
 
   public static boolean hasSpan(ByteBuffer buffer, int payload) {
@@ -108,7 +100,8 @@ public record ReadStep(int code, long id, int round, int since, Hold hold) {
         TxnStep.id(buffer, payload + Long.BYTES),
         head.getInt(),
         head.getInt(),
-        HOLDS.get(head.get()));
+        HOLDS.get(head.get(HEAD_BYTES - 1) & ~DRAINS),
+        (head.get() & DRAINS) != 0);
   }
 
   /** Whether UNCHANGED also closes the read set. A wide one costs too much to read again. */
@@ -125,7 +118,7 @@ public record ReadStep(int code, long id, int round, int since, Hold hold) {
   public ByteBuffer frame(long group, ByteBuffer clauses) {
     int bytes = since == 0 && code != CLOSE ? clauses.capacity() : 0;
     ByteBuffer body = ByteBuffer.allocate(HEAD_BYTES + bytes);
-    body.putInt(round).putInt(since).put((byte) HOLDS.indexOf(hold));
+    body.putInt(round).putInt(since).put((byte) (HOLDS.indexOf(hold) | (drains ? DRAINS : 0)));
     return TxnStep.frame(code, group, group, id, body.put(HEAD_BYTES, clauses, 0, bytes));
   }
 }

@@ -305,7 +305,7 @@ final class ReadSetSimulationTest {
             found != null
                 ? found
                 : Objects.requireNonNull(sets.open(read.id, read.clauses, engine, history));
-        sets.refresh(set, step.hold());
+        sets.refresh(set, step);
         if (step.hold() != ReadStep.Hold.NONE) {
           holds.add(new Hold(read, time.clock().nowNanos()));
         }
@@ -393,7 +393,8 @@ final class ReadSetSimulationTest {
         int validation = random.nextInt(3) == 0 ? ReadStep.VALIDATE_WRITES : ReadStep.VALIDATE;
         ReadStep.Hold hold = ReadStep.Hold.values()[random.nextInt(3)];
         ReadStep step =
-            new ReadStep(isComplete ? validation : ReadStep.COLLECT, id, ++round, since, hold);
+            new ReadStep(
+                isComplete ? validation : ReadStep.COLLECT, id, ++round, since, hold, false);
         int target = leader;
         waits = true;
         pending.add(() -> replicas[target].take(this, step));

@@ -55,7 +55,8 @@ final class ReadSetsTest implements GroupHistory.Clock {
   /** The status of a step that follows the last page. */
   private int step(int code) {
     return set.begin(
-        new ReadStep(code, 7, set.round() + 1, set.round(), ReadStep.Hold.NONE), logTimeMillis);
+        new ReadStep(code, 7, set.round() + 1, set.round(), ReadStep.Hold.NONE, false),
+        logTimeMillis);
   }
 
   private void collect(long expiresAtMillis) {
@@ -68,7 +69,7 @@ final class ReadSetsTest implements GroupHistory.Clock {
   @Test
   void aLostPageIsReadAgain() {
     collect(20);
-    ReadStep afterFirstPage = new ReadStep(ReadStep.VALIDATE, 7, 3, 1, ReadStep.Hold.NONE);
+    ReadStep afterFirstPage = new ReadStep(ReadStep.VALIDATE, 7, 3, 1, ReadStep.Hold.NONE, false);
     assertEquals(ReadStep.COMPLETE, set.begin(afterFirstPage, logTimeMillis));
   }
 
@@ -93,7 +94,7 @@ final class ReadSetsTest implements GroupHistory.Clock {
 
   @Test
   void aReplacedStateEndsASetAndItsHold() {
-    sets.refresh(set, ReadStep.Hold.FIRM);
+    sets.refresh(set, new ReadStep(ReadStep.COLLECT, 7, 1, 0, ReadStep.Hold.FIRM, false));
     assertEquals(set, sets.find(7));
     history.jumpTo(9);
     assertNull(sets.find(7));
@@ -111,7 +112,7 @@ final class ReadSetsTest implements GroupHistory.Clock {
 
   @Test
   void aWriterPassesAHoldThatBeganAfterIt() {
-    sets.refresh(set, ReadStep.Hold.FIRM);
+    sets.refresh(set, new ReadStep(ReadStep.COLLECT, 7, 1, 0, ReadStep.Hold.FIRM, false));
     assertTrue(sets.holds(1, set.hashes[0], plainWriter(set.heldSinceNanos)));
     assertFalse(sets.holds(1, set.hashes[0], plainWriter(set.heldSinceNanos - 1)));
   }
