@@ -87,6 +87,11 @@ public final class HubStream {
         });
   }
 
+  /** Makes calls whose turns share one request to the cluster. */
+  public void together(Runnable calls) {
+    hub.together(calls);
+  }
+
   private void runPostponed() {
     while (!isClosed && lockOwner == null && !postponed.isEmpty()) {
       postponed.remove().run();

@@ -116,9 +116,18 @@ public final class WatchHub {
 
   /** See {@link HubStream#inTurn}. All that wait share one request. */
   void inTurn(LongConsumer action) {
-    pendingActions.add(action);
-    if (!isFetchingRevision) {
-      fetchRevision();
+    together(() -> pendingActions.add(action));
+  }
+
+  void together(Runnable additions) {
+    boolean wasFetching = isFetchingRevision;
+    isFetchingRevision = true;
+    try {
+      additions.run();
+    } finally {
+      if (!wasFetching) {
+        fetchRevision();
+      }
     }
   }
 

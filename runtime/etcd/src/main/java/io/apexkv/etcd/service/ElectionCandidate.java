@@ -11,9 +11,11 @@ import io.apexkv.client.history.KeyComparison;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.RangeQuery;
+import io.apexkv.client.history.RangeResult;
 import io.apexkv.kernel.base.Nullable;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -47,6 +49,7 @@ final class ElectionCandidate implements HubWatch.Listener {
   record Entry(ByteString name, long lease, ByteString value) {}
 
   private final ServiceContext served;
+  private final CandidateScans scans;
   private final EtcdCall<?> call;
   private final Entry entry;
   private final KeyInterval candidates;
@@ -65,8 +68,13 @@ final class ElectionCandidate implements HubWatch.Listener {
   private long seenAt;
 
   private ElectionCandidate(
-      ServiceContext served, EtcdCall<?> call, Entry entry, ObjLongConsumer<KeyVersion> won) {
+      ServiceContext served,
+      CandidateScans scans,
+      EtcdCall<?> call,
+      Entry entry,
+      ObjLongConsumer<KeyVersion> won) {
     this.served = served;
+    this.scans = scans;
     this.call = call;
     this.entry = entry;
     this.won = won;
@@ -79,7 +87,11 @@ final class ElectionCandidate implements HubWatch.Listener {
    * @param won gets the candidate's key, and a revision at which that was the oldest one
    */
   static void begin(
-      ServiceContext served, EtcdCall<?> call, Entry entry, ObjLongConsumer<KeyVersion> won) {
+      ServiceContext served,
+      CandidateScans scans,
+      EtcdCall<?> call,
+      Entry entry,
+      ObjLongConsumer<KeyVersion> won) {
     var _ = call.access.requireWatch(keysOf(entry.name));
     if (entry.lease == 0) {
       call.keyspace()
@@ -88,9 +100,14 @@ final class ElectionCandidate implements HubWatch.Listener {
               DEFAULT_LEASE_MILLIS,
               call.then(
                   granted ->
-                      begin(served, call, new Entry(entry.name, granted.id(), entry.value), won)));
+                      begin(
+                          served,
+                          scans,
+                          call,
+                          new Entry(entry.name, granted.id(), entry.value),
+                          won)));
     } else {
-      new ElectionCandidate(served, call, entry, won).enter();
+      new ElectionCandidate(served, scans, call, entry, won).enter();
     }
   }
 
@@ -191,11 +208,14 @@ final class ElectionCandidate implements HubWatch.Listener {
   private void waitBehind(@Nullable KeyVersion predecessor) {
     isWaiting = true;
     HubStream stream = call.output.openStream(call.access.requireWatch(candidates), _ -> {});
-    stream.watch(new HubWatch.Query(ownKey(), seenAt + 1, false, false), this);
-    if (predecessor != null) {
-      KeyInterval watched = KeyInterval.of(predecessor.key());
-      stream.watch(new HubWatch.Query(watched, seenAt + 1, false, false), this);
-    }
+    stream.together(
+        () -> {
+          stream.watch(new HubWatch.Query(ownKey(), seenAt + 1, false, false), this);
+          if (predecessor != null) {
+            KeyInterval watched = KeyInterval.of(predecessor.key());
+            stream.watch(new HubWatch.Query(watched, seenAt + 1, false, false), this);
+          }
+        });
   }
 
   @Override
@@ -229,11 +249,12 @@ final class ElectionCandidate implements HubWatch.Listener {
   }
 
   /** Finds the candidate's key and its predecessor. It keeps no other keys, however many wait. */
-  private final class Scan {
+  private final class Scan implements CandidateScans.Reader {
 
     /** The revision that has deleted the candidate's key; 0 to read the newest revision. */
     private final long deletedAt;
 
+    private final byte[] ownKey = key.toByteArray();
     private @Nullable KeyVersion own;
     private @Nullable KeyVersion predecessor;
 
@@ -242,14 +263,12 @@ final class ElectionCandidate implements HubWatch.Listener {
     }
 
     void start() {
-      call.requests.scanning().stream(
-          RangeQuery.of(candidates).keysOnly().at(deletedAt),
-          page -> page.forEach(this::take),
-          HistoryCallback.of(found -> finish(found.revision()), this::fail));
+      scans.add(entry.name, deletedAt, this);
     }
 
-    private void take(KeyVersion candidate) {
-      if (isOwn(candidate)) {
+    @Override
+    public void take(KeyVersion candidate) {
+      if (Arrays.equals(candidate.key(), ownKey)) {
         own = candidate;
       } else if (candidate.created() < created
           && (predecessor == null || candidate.created() > predecessor.created())) {
@@ -257,7 +276,15 @@ final class ElectionCandidate implements HubWatch.Listener {
       }
     }
 
+    @Override
+    public void succeeded(RangeResult found) {
+      if (!call.hasEnded()) {
+        call.run(() -> finish(found.revision()));
+      }
+    }
+
     private void finish(long revision) {
+      var _ = call.access.requireWatch(candidates);
       if (own == null && predecessor != null) {
         enter();
       } else if (own == null) {
@@ -277,8 +304,9 @@ final class ElectionCandidate implements HubWatch.Listener {
       }
     }
 
-    private void fail(HistoryFailure failure) {
-      if (failure.reason() == HistoryFailure.Reason.COMPACTED) {
+    @Override
+    public void failed(HistoryFailure failure) {
+      if (failure.reason() == HistoryFailure.Reason.COMPACTED && !call.hasEnded()) {
         seenAt = 0;
         new Scan(0).start();
       } else {

@@ -36,14 +36,17 @@ final class ElectionService {
       Status.UNKNOWN.withDescription("\"leader\" field must be provided");
 
   private final ServiceContext served;
+  private final CandidateScans scans;
 
   ElectionService(ServiceContext served) {
     this.served = served;
+    scans = new CandidateScans(served);
   }
 
   void lock(LockRequest request, EtcdCall<LockResponse> call) {
     ElectionCandidate.begin(
         served,
+        scans,
         call,
         new ElectionCandidate.Entry(request.getName(), request.getLease(), ByteString.EMPTY),
         (own, revision) ->
@@ -64,6 +67,7 @@ final class ElectionService {
     LeaderKey.Builder leader = LeaderKey.newBuilder().setName(request.getName());
     ElectionCandidate.begin(
         served,
+        scans,
         call,
         new ElectionCandidate.Entry(request.getName(), request.getLease(), request.getValue()),
         (own, revision) -> {

@@ -47,6 +47,10 @@ final class WatchCall {
 
   void take(WatchRequest request) {
     window.taken();
+    stream.together(() -> serve(request));
+  }
+
+  private void serve(WatchRequest request) {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest());
       case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId(), "");
