@@ -128,7 +128,7 @@ final class RequestSubsystem {
             admission,
             answers);
     replicaReads =
-        new ReplicaReads(config.timing(), clock, life, services, clients.link, admission);
+        new ReplicaReads(config.timing(), clock, life, services, maps, clients.link, admission);
     intake = new Backpressure(clock, life, node.pools(), admission, forwards, replicas.pace);
     Routes routes =
         new Routes(life, traces, services, maps, forwards, held, reservations, admission, answers);

@@ -28,12 +28,15 @@ final class CommitRule {
    * The commit index that a leader tells a follower. Where memory counts, all voters together may
    * lose a committed entry, and elect a leader without it. A learner is not asked in that election,
    * so it must not apply what is only in memory.
+   *
+   * <p>Nothing is withheld before the follower's first acknowledgement, because its {@link Doubt}
+   * rests on the first commit index that it hears.
    */
   static long toldTo(Replica follower, RaftLog log) {
+    long index = log.tellCommit(/* mayWithhold= */ follower.progress.matchIndex() > 0);
     boolean mayKnow =
-        log.durableIndex() >= log.commitIndex()
-            || votes(follower, log.configurations().at(log.commitIndex()));
-    return mayKnow ? log.commitIndex() : log.durableIndex();
+        log.durableIndex() >= index || votes(follower, log.configurations().at(index));
+    return mayKnow ? index : log.durableIndex();
   }
 
   /** Whether a replica votes; a server that joined has no rows for the founders' configuration. */

@@ -243,6 +243,16 @@ public final class Group {
     activity.happened();
   }
 
+  /** See {@link RaftLog#setWithholdsCommit}. */
+  public void setWithholdsCommit(boolean withholds) {
+    log.setWithholdsCommit(withholds);
+  }
+
+  /** Whether no follower can have applied more of this leader's entries than the leader has. */
+  public boolean isAheadOfFollowers() {
+    return log.hasToldOnlyApplied();
+  }
+
   /** The last ReadIndex round that has begun. */
   public long sentReadRound() {
     return readIndex.sentRound();

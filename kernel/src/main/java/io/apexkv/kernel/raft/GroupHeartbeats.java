@@ -48,6 +48,9 @@ final class GroupHeartbeats {
 
   /** The commit index that a heartbeat carries: nothing that the follower does not have. */
   long commit(Replica follower) {
+    if (follower.progress.matchIndex() == 0) {
+      return 0; // so that nothing counts as told
+    }
     return Math.min(CommitRule.toldTo(follower, log), follower.progress.matchIndex());
   }
 

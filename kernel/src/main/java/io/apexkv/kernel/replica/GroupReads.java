@@ -169,13 +169,14 @@ public final class GroupReads implements Applier.Reads {
   }
 
   /**
-   * An MVCC read need not wait for a long deletion, or any other committed entry of this term. Only
-   * this leader could reveal the entry to a client, and it has not applied it yet.
+   * An MVCC read need not wait for a long deletion, or any other committed entry of this term, as
+   * long as no replica has applied it. Then no client has seen the entry.
    */
   private boolean mayPassEntries(int slot) {
     Request request = reads.request(slot);
     return request.isMvcc()
         && raft.leadsUpToDate()
+        && raft.isAheadOfFollowers()
         && !raft.mayJump()
         && writes.lastIndexOf(request.origin) <= applier.applied();
   }

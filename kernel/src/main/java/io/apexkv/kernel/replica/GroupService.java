@@ -1,10 +1,12 @@
 package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.mvcc.MvccStore;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.Versions;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.watch.GroupHistory;
 
 /**
@@ -113,6 +115,7 @@ public final class GroupService implements ApplyScheduler.Hosted {
       usedBytes = reads.turns().flush(budgetBytes, usedBytes);
     }
     ticks.flush(applier.applied());
+    paceFollowers();
     if (history.hasWatches() && raft().mayJump()) {
       history.endWatches();
     }
@@ -121,6 +124,26 @@ public final class GroupService implements ApplyScheduler.Hosted {
     }
     applier.endFlush(reads);
     return usedBytes;
+  }
+
+  /**
+   * Followers serve MVCC reads and watches, so they apply an entry right after the leader. If they
+   * applied it first, the leader's reads would have to wait for it: see {@link GroupReads}. A
+   * repair may need their later state.
+   */
+  private void paceFollowers() {
+    MvccStore revisions = state().revisions();
+    Engine engine = state().engine();
+    boolean paces =
+        revisions != null
+            && raft().leadsUpToDate()
+            && !engine.isBlocked()
+            && !engine.isRepairing()
+            && revisions.hasAny();
+    raft().setWithholdsCommit(paces);
+    if (paces) {
+      raft().announceApplied();
+    }
   }
 
   @Override

@@ -28,11 +28,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Executes the confirmed reads of MVCC keyspaces on their group's leader, and stale reads on any
- * replica. Only a few run at a time, because each builds its answer on the heap. A read of changes
- * that finds none is <i>parked</i> (a long poll), until an entry may have added some or it times
- * out. So is a read of leases that must not see a partial entry. A transaction's {@link TxnReads}
- * run here too.
+ * Executes the confirmed and the stale reads of MVCC keyspaces, on any replica of their group. Only
+ * a few run at a time, because each builds its answer on the heap. A read of changes that finds
+ * none is <i>parked</i> (a long poll), until an entry may have added some or it times out. So is a
+ * read of leases that must not see a partial entry. A transaction's {@link TxnReads} run here too.
  */
 public final class RevisionReads {
 

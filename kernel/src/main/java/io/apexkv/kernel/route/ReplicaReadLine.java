@@ -29,6 +29,11 @@ final class ReplicaReadLine {
   /** The leader has answered with an error. */
   boolean refused;
 
+  /**
+   * The last index that reads have waited for in vain. The replica lags until it has applied it.
+   */
+  long missedIndex;
+
   private final LongQueue slots = new LongQueue();
 
   /** Of the confirmed reads, which are the first ones. */

@@ -15,9 +15,11 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.LostKeys;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -49,6 +51,7 @@ public final class ReplicaReads {
   private final Lifecycle life;
   private final Admission admission;
   private final GroupServices groups;
+  private final MapService maps;
   private final ForwardLink link;
   private final PendingReads reads;
   private final long patienceNanos;
@@ -68,11 +71,13 @@ public final class ReplicaReads {
       KernelClock clock,
       Lifecycle life,
       GroupServices groups,
+      MapService maps,
       ForwardLink link,
       Admission admission) {
     this.clock = clock;
     this.life = life;
     this.groups = groups;
+    this.maps = maps;
     this.link = link;
     this.admission = admission;
     reads = groups.reads();
@@ -91,12 +96,7 @@ public final class ReplicaReads {
     if (!mayServe || !hasState(group.raft())) {
       return false;
     }
-    int slot = group.reads().keep(request, frame, read.keyOffset(), read.keyLength());
-    if (isStale) {
-      group.reads().serveNext(slot);
-    } else {
-      line(number).add(slot);
-    }
+    add(group, group.reads().keep(request, frame, read.keyOffset(), read.keyLength()), isStale);
     return true;
   }
 
@@ -107,11 +107,33 @@ public final class ReplicaReads {
       return false;
     }
     GroupService group = groups.get(RevisionKeys.GROUP);
-    if (!hasState(group.raft()) || LostKeys.errorIfBlocked(group.state().engine()) != null) {
+    boolean isStale = ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_STALE);
+    boolean mayServe =
+        isStale ? !RevisionRequest.isLongPoll(frame, offset + PAYLOAD) : mayConfirmMvcc(group);
+    if (!mayServe
+        || !hasState(group.raft())
+        || LostKeys.errorIfBlocked(group.state().engine()) != null) {
       return false;
     }
-    group.reads().serveNext(group.reads().keep(request, frame, offset + PAYLOAD, length - PAYLOAD));
+    add(group, group.reads().keep(request, frame, offset + PAYLOAD, length - PAYLOAD), isStale);
     return true;
+  }
+
+  /** An older leader lets its followers apply entries that its own reads do not see yet. */
+  private boolean mayConfirmMvcc(GroupService group) {
+    ReplicaReadLine line = lines.get(group.number());
+    return maps.allows(FeatureGate.HISTORY_AT_REPLICA)
+        && reachesLeader(group.raft())
+        && !group.raft().view().isInDoubt()
+        && (line == null || line.missedIndex <= group.applied());
+  }
+
+  private void add(GroupService group, int slot, boolean isStale) {
+    if (isStale) {
+      group.reads().serveNext(slot);
+    } else {
+      line(group.number()).add(slot);
+    }
   }
 
   private boolean isAdmissible(Request request, int flags) {
@@ -190,6 +212,9 @@ public final class ReplicaReads {
     underWay.remove(line.number);
     line.number = 0;
     line.refused = false;
+    if (line.firstIndex() != Long.MAX_VALUE) {
+      line.missedIndex = line.firstIndex();
+    }
     while (!line.isEmpty()) {
       int slot = line.removeFirst();
       ByteBuffer withoutFlags = reads.frame(slot);

@@ -34,7 +34,10 @@ public final class ClientFrame {
    */
   public static final int FLAG_REDIRECT = 2;
 
-  /** Flag of GET and GET_ITEM: a follower may serve it from its own replica, linearizably. */
+  /**
+   * Flag of GET, GET_ITEM and MVCC reads: a follower may serve it from its own replica,
+   * linearizably.
+   */
   public static final int FLAG_REPLICA = 4;
 
   /**
@@ -168,9 +171,8 @@ public final class ClientFrame {
     int readFlags = flags & READ_FLAGS;
     boolean isMvcc =
         command == ClientCommand.HISTORY_READ || command == ClientCommand.HISTORY_WRITE;
-    isRead |= isMvcc && readFlags == FLAG_STALE;
-    return readFlags == READ_FLAGS || (readFlags != 0 && !isRead)
-        ? "UNSUPPORTED: flag 4 (replica) or 8 (stale) is for GET and GET_ITEM, and only one of them"
+    return readFlags == READ_FLAGS || (readFlags != 0 && !isRead && !isMvcc)
+        ? "UNSUPPORTED: flag 4 (replica) or 8 (stale) is for reads of keys, and only one of them"
         : null;
   }
 

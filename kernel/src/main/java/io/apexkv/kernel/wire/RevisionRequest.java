@@ -62,14 +62,16 @@ public final class RevisionRequest {
     return maxValueBytes + maxValueBytes / 2;
   }
 
-  /**
-   * Whether the well-formed read at an offset uses the leader's clock: for leases or a long poll.
-   */
+  /** Whether the well-formed read at an offset may wait for changes. */
+  public static boolean isLongPoll(ByteBuffer buffer, int offset) {
+    return buffer.get(offset + CLAUSE_AT) == RevisionClause.CHANGES
+        && buffer.getLong(offset + CLAUSE_AT + RevisionClause.AMOUNT_AT) > 0;
+  }
+
+  /** Whether the well-formed read at an offset uses the leader's clock, as those of leases do. */
   public static boolean needsLeader(ByteBuffer buffer, int offset) {
     int kind = buffer.get(offset + CLAUSE_AT);
-    return (kind == RevisionClause.CHANGES
-            && buffer.getLong(offset + CLAUSE_AT + RevisionClause.AMOUNT_AT) > 0)
-        || kind == RevisionClause.LEASE
+    return kind == RevisionClause.LEASE
         || (kind == RevisionClause.LEASES
             && (buffer.get(offset + CLAUSE_AT + RevisionClause.OPTIONS_AT)
                     & RevisionClause.ONLY_TTLS)

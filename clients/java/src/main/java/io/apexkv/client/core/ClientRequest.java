@@ -9,6 +9,7 @@ import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.RevisionKeys;
+import io.apexkv.kernel.wire.RevisionRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -374,6 +375,19 @@ public final class ClientRequest {
       throw new IllegalStateException("expected a read of a keyspace with history");
     }
     return new ClientRequest(code, node, copyOfHistory().frame, 0, ReadFrom.STALE);
+  }
+
+  /**
+   * Such a read as one from {@link ReadFrom#ANY_REPLICA}, to submit in its place. A node of version
+   * 0.3.0 refuses it. Writes and reads of leases stay as they are.
+   */
+  public ClientRequest atAnyReplica() {
+    return !isForHistory()
+            || hasWrites
+            || isForAnyReplica()
+            || RevisionRequest.needsLeader(frame, PARTS)
+        ? this
+        : new ClientRequest(code, null, frame, 0, ReadFrom.ANY_REPLICA);
   }
 
   /** Whether it is for a keyspace with history. */

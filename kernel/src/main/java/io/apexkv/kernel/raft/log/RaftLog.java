@@ -44,6 +44,11 @@ public final class RaftLog {
   private long commitIndex;
   private long appliedIndex;
 
+  /** The highest commit index that this replica has sent as a leader. */
+  private long toldIndex;
+
+  private boolean withholdsCommit;
+
   /** Of the snapshot that this boot began with: the entries up to it need not be applied. */
   private long snapshotIndex;
 
@@ -132,6 +137,22 @@ public final class RaftLog {
 
   public long commitIndex() {
     return commitIndex;
+  }
+
+  /** Sets whether followers hear of a commit only when this leader has applied the entry. */
+  public void setWithholdsCommit(boolean withholds) {
+    withholdsCommit = withholds;
+  }
+
+  /** The commit index for a message to a follower. It counts as told from now on. */
+  public long tellCommit(boolean mayWithhold) {
+    toldIndex = Math.max(toldIndex, withholdsCommit && mayWithhold ? appliedIndex : commitIndex);
+    return Math.min(toldIndex, commitIndex);
+  }
+
+  /** Whether no follower has heard of a commit that this replica has not applied. */
+  public boolean hasToldOnlyApplied() {
+    return toldIndex <= appliedIndex;
   }
 
   public long appliedIndex() {

@@ -190,7 +190,7 @@ final class CallAccess {
       Completion gated = route == Route.RENEWAL ? guarded : served.userGate.guard(request, guarded);
       served.submit(request, gated, () -> call.hasEnded() ? 0 : replies.millisLeft());
     } else {
-      staleReads.submit(request, guarded);
+      staleReads.submit(served::sendSerializable, request, guarded);
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Sends serializable reads to the leader, and to one replica while the leader is silent. Writes
- * bypass the local replica, so reading it first would lose etcd's read-your-writes at one member.
+ * Sends reads in the usual way while there is a leader, and to one replica, however old, while the
+ * leader is silent.
  */
 final class SerializableReads {
   private final HistorySender sender;
@@ -32,7 +32,15 @@ final class SerializableReads {
   }
 
   void submit(ClientRequest request, Completion completion) {
-    if (RevisionRequest.needsLeader(request.historyPayload(), 0)) {
+    submit(sender, request, completion);
+  }
+
+  /**
+   * @param usual sends the read while there is a leader
+   */
+  void submit(HistorySender usual, ClientRequest request, Completion completion) {
+    ByteBuffer payload = request.historyPayload();
+    if (RevisionRequest.needsLeader(payload, 0) || RevisionRequest.isLongPoll(payload, 0)) {
       sender.submit(request, completion);
       return;
     }
@@ -42,7 +50,7 @@ final class SerializableReads {
     }
     ClientRequest copy = request.copyOfHistory();
     pending.put(copy, completion);
-    sender.submit(
+    usual.submit(
         request,
         outcome -> {
           if (pending.remove(copy) != null) {

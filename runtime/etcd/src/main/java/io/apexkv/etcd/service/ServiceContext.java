@@ -85,6 +85,7 @@ final class ServiceContext {
   private WatchHub hub;
   private AutoCompactor compactor;
   private HistoryHolds holds;
+  private LocalReads localReads;
 
   /** The node for stale reads. It changes only in a tick, so a read and its guard agree. */
   private String replica;
@@ -138,6 +139,7 @@ final class ServiceContext {
     keyspace = link.keyspace();
     leaderStatus = link.leaderStatus();
     lastAskedNanos = leaderStatus.askedNanos();
+    localReads = new LocalReads(link::readsLocally);
     hub = newHub();
     compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
     holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
@@ -276,14 +278,24 @@ final class ServiceContext {
     send(request, guard(request, completion));
   }
 
+  /** Like {@link #sendGuarded}, for a read that needs no ReadIndex. */
+  void sendSerializable(ClientRequest request, Completion completion) {
+    localReads.submit(
+        this::addToBatch, request, /* isSerializable= */ true, guard(request, completion));
+  }
+
   private Completion guard(ClientRequest request, Completion completion) {
     return request.readFrom() == ReadFrom.STALE
         ? userGate.guardStale(replica, completion)
         : userGate.guard(request, completion);
   }
 
-  /** Batches the requests of the current event loop task, to wake the client's thread once. */
   private void send(ClientRequest request, Completion completion) {
+    localReads.submit(this::addToBatch, request, /* isSerializable= */ false, completion);
+  }
+
+  /** Batches the requests of the current event loop task, to wake the client's thread once. */
+  private void addToBatch(ClientRequest request, Completion completion) {
     pendingWrites += request.isWrite() ? 1 : 0;
     unsent.add(new SubmittedRequest(request, outcome -> enqueue(request, completion, outcome)));
     if (unsent.size() == 1) {
@@ -349,7 +361,12 @@ final class ServiceContext {
               completion.completed(outcome);
               writeThrottle.drain();
             });
-    link.watchSender().submit(request, outcome -> later(() -> guarded.completed(outcome)));
+    localReads.submit(
+        (routed, then) ->
+            link.watchSender().submit(routed, outcome -> later(() -> then.completed(outcome))),
+        request,
+        /* isSerializable= */ false,
+        guarded);
   }
 
   private void scheduleTick(int ticks) {
@@ -410,6 +427,7 @@ final class ServiceContext {
     if (linked != keyspace) {
       List.copyOf(longLivedCalls.keySet()).forEach(call -> call.end(EtcdErrors.NO_KEYSPACE));
       keyspace = linked;
+      localReads = new LocalReads(link::readsLocally);
       hub = newHub();
       compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
       holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);

@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.revisions;
 
+import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistorySender;
 import io.apexkv.kernel.base.Prng;
@@ -26,6 +27,8 @@ abstract class MvccSimClient extends SimClient {
   /** The checkers of all keyspaces, in the order in which they were opened. */
   final List<MvccChecker> checkers;
 
+  private long requests;
+
   /** Sessions are optional, because some plans have a low session limit. */
   MvccSimClient(RunContext context, List<MvccChecker> checkers, int number, boolean hasSession) {
     super(context.world());
@@ -41,9 +44,14 @@ abstract class MvccSimClient extends SimClient {
             : CoreDriver.withoutSessions(world, endpoint);
   }
 
+  /** Lets a follower serve every other read. */
+  final ClientRequest route(ClientRequest request) {
+    return ++requests % 2 == 0 ? request.atAnyReplica() : request;
+  }
+
   /** A sender whose requests the run waits for. */
   final HistorySender sender() {
-    return (request, then) -> submit(core, request, then);
+    return (request, then) -> submit(core, route(request), then);
   }
 
   final HistoryCalls calls(MvccChecker checker) {

@@ -52,7 +52,7 @@ final class WatchHubClient extends MvccSimClient {
     boolean hasSizeLimit = prng.chance(1, 4);
     WatchHub hub =
         new WatchHub(
-            new HistoryCalls(core::submit, checker.id()),
+            new HistoryCalls((request, then) -> core.submit(route(request), then), checker.id()),
             new WatchHub.Settings(
                 WAIT_MILLIS,
                 1 + (int) prng.below(3),
