@@ -11,6 +11,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.console.command.UserMistake;
 import io.apexkv.etcd.link.ClusterLink;
 import io.apexkv.etcd.link.StartupRetry;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
@@ -77,6 +78,10 @@ public final class LocalMember implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<MemberStore.Version> stored =
       new AtomicReference<>(MemberStore.Version.NONE);
+
+  private record Merged(MapReport map, long revision, MemberTable table) {}
+
+  private volatile @Nullable Merged merged;
   private volatile MapReport report;
   private volatile ClusterDescription description;
   private volatile List<Alarm> alarms = List.of();
@@ -232,7 +237,14 @@ public final class LocalMember implements AutoCloseable {
 
   /** The last known table. */
   public MemberTable table() {
-    return merge(report, settings.server, Objects.requireNonNull(stored.get()));
+    MapReport map = report;
+    MemberStore.Version version = Objects.requireNonNull(stored.get());
+    Merged last = merged;
+    if (last == null || last.revision != version.revision() || !last.map.equals(map)) {
+      last = new Merged(map, version.revision(), merge(map, settings.server, version));
+      merged = last;
+    }
+    return last.table;
   }
 
   /** The current table; during an outage, the last known table. */

@@ -152,10 +152,14 @@ public record MemberAdmin(LocalMember local) {
 
   private List<AlarmMember> alarmsOf(ClusterMember member) {
     try {
-      return local
-          .call(
-              member.server(), member.address(), node -> Alarm.of(node.describe(), node.repairs()))
-          .stream()
+      List<Alarm> alarms =
+          member.server() == local.settings().server()
+              ? local.alarms()
+              : local.call(
+                  member.server(),
+                  member.address(),
+                  node -> Alarm.of(node.describe(), node.repairs()));
+      return alarms.stream()
           .map(
               alarm ->
                   AlarmMember.newBuilder()

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +41,12 @@ final class GrpcWire {
   private static final AsciiString CONTENT_TYPE = AsciiString.cached("application/grpc");
   private static final AsciiString STATUS = AsciiString.cached("grpc-status");
   private static final Pattern TIMEOUT = Pattern.compile("(\\d{1,9})([numSMH])");
+
+  private static final Http2Headers RESPONSE_HEADERS =
+      ReadOnlyHttp2Headers.serverHeaders(
+          false, HttpResponseStatus.OK.codeAsText(), HttpHeaderNames.CONTENT_TYPE, CONTENT_TYPE);
+  private static final Http2Headers OK_TRAILERS =
+      ReadOnlyHttp2Headers.trailers(false, STATUS, AsciiString.cached("0"));
 
   private GrpcWire() {}
 
@@ -69,14 +76,18 @@ final class GrpcWire {
   }
 
   static Http2Headers responseHeaders() {
-    return new DefaultHttp2Headers(false)
-        .status(HttpResponseStatus.OK.codeAsText())
-        .set(HttpHeaderNames.CONTENT_TYPE, CONTENT_TYPE);
+    return RESPONSE_HEADERS;
   }
 
   /** The last frame of a response. It includes the headers if none were sent. */
   static Http2HeadersFrame trailers(Status status, boolean hasSentHeaders) {
-    Http2Headers trailers = hasSentHeaders ? new DefaultHttp2Headers(false) : responseHeaders();
+    if (hasSentHeaders && status.equals(Status.OK)) {
+      return new DefaultHttp2HeadersFrame(OK_TRAILERS, true);
+    }
+    Http2Headers trailers = new DefaultHttp2Headers(false);
+    if (!hasSentHeaders) {
+      trailers.add(RESPONSE_HEADERS);
+    }
     trailers.setInt(STATUS, status.getCode().value());
     if (status.getDescription() != null) {
       trailers.set("grpc-message", percentEncoded(status.getDescription().strip()));

@@ -60,6 +60,10 @@ final class CallAccess {
   /** The id of the etcd user that has logged in, who outlasts a change of password; else 0. */
   private int etcdUser;
 
+  // The last result of loginAuthorizer, which a call needs several times.
+  private @Nullable CallerAuthorizer login;
+  private long loginEpoch;
+
   CallAccess(EtcdCall<?> call, ServiceContext served, OutboundStream<?> replies) {
     this.call = call;
     this.served = served;
@@ -112,7 +116,13 @@ final class CallAccess {
 
   /** What the caller's credentials would allow in a new call. */
   CallerAuthorizer loginAuthorizer() {
-    return served.authorizerOf(call.caller);
+    CallerAuthorizer known = login;
+    if (known == null || loginEpoch != served.authorizerEpoch()) {
+      known = served.authorizerOf(call.caller);
+      login = known;
+      loginEpoch = served.authorizerEpoch();
+    }
+    return known;
   }
 
   /**

@@ -100,6 +100,7 @@ final class ServiceContext {
   private long pendingWrites;
   private long failedWrites;
   private long leaderChanges;
+  private long authorizerEpoch;
   private boolean isStopping;
 
   ServiceContext(
@@ -208,6 +209,16 @@ final class ServiceContext {
 
   HistoryHolds holds() {
     return holds;
+  }
+
+  /** Changes when the authorizers become outdated. */
+  long authorizerEpoch() {
+    return authorizerEpoch;
+  }
+
+  private void forgetAuthorizers() {
+    authorizers.clear();
+    authorizerEpoch++;
   }
 
   CallerAuthorizer authorizerOf(EtcdCaller caller) {
@@ -431,10 +442,10 @@ final class ServiceContext {
       hub = newHub();
       compactor = new AutoCompactor(ownKeyspace(), retention, scheduler::nanoTime);
       holds = new HistoryHolds(ownKeyspace(), scheduler::nanoTime);
-      authorizers.clear();
+      forgetAuthorizers();
     }
     if (!leaderStatus.users().equals(before.users())) {
-      authorizers.clear();
+      forgetAuthorizers();
       recheckCalls(true);
     }
     userGate.release();
