@@ -3,6 +3,7 @@ package io.apexkv.etcd.copy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import io.apexkv.console.command.UserMistake;
+import io.apexkv.console.shell.Deadline;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.apexkv.kernel.base.Nullable;
@@ -41,6 +42,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** Reads a running etcd, and changes nothing in it. Calls throw {@link StatusRuntimeException}. */
 final class EtcdReader implements EtcdSource, AutoCloseable {
@@ -100,7 +102,9 @@ final class EtcdReader implements EtcdSource, AutoCloseable {
   public void read(long revision, BlockingKeyspace.KeySink sink) throws IOException {
     ByteString next = ZERO;
     while (true) {
-      RangeResponse page = page(from(next).setRevision(revision));
+      RangeRequest.Builder request = from(next).setRevision(revision);
+      RangeResponse page =
+          page(keys -> call(KVGrpc.getRangeMethod(), request.setLimit(keys).build()));
       for (KeyValue each : page.getKvsList()) {
         sink.accept(EtcdSource.versionOf(each));
       }
@@ -115,19 +119,22 @@ final class EtcdReader implements EtcdSource, AutoCloseable {
     return RangeRequest.newBuilder().setKey(key).setRangeEnd(ZERO);
   }
 
-  /** etcd limits a page only by key count, so the count adapts to the value sizes. */
-  private RangeResponse page(RangeRequest.Builder request) {
+  /** etcd limits a page only by key count, so the count adapts to the values and to the link. */
+  RangeResponse page(IntFunction<RangeResponse> readKeys) {
     while (true) {
       try {
-        RangeResponse page = call(KVGrpc.getRangeMethod(), request.setLimit(pageKeys).build());
-        boolean isShort = page.getSerializedSize() < TARGET_PAGE_BYTES;
+        Deadline isSlow = Deadline.after(address.timeout().dividedBy(4));
+        RangeResponse page = readKeys.apply(pageKeys);
+        boolean isShort = page.getSerializedSize() < TARGET_PAGE_BYTES && !isSlow.hasPassed();
         pageKeys = Math.clamp(isShort ? 2L * pageKeys : pageKeys / 2, 1, MAX_PAGE_KEYS);
         return page;
       } catch (StatusRuntimeException failed) {
-        if (failed.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || pageKeys == 1) {
+        Status.Code code = failed.getStatus().getCode();
+        boolean isLate = code == Status.Code.DEADLINE_EXCEEDED;
+        if ((code != Status.Code.RESOURCE_EXHAUSTED && !isLate) || pageKeys == 1) {
           throw failed;
         }
-        pageKeys = Math.max(1, pageKeys / 8);
+        pageKeys = isLate ? 1 : Math.max(1, pageKeys / 8);
       }
     }
   }
