@@ -64,6 +64,7 @@ class Session {
 
 /** The writes of one group. They wait here until a session is open and its window has room. */
 class Writes {
+  /** @type {Session | null} */
   session = null;
 
   #core;

@@ -163,7 +163,8 @@ impl Core {
         if let Some(session) = self.lane(group).session.take_if(|session| session.borrow().pins_results()) {
             let payload = Payload::default().u64(group).u64(session.borrow().id);
             let closing = Request::new(Command::CloseSession, Target::Group(group), payload);
-            self.submit(Request { era: Some(self.eras.present()), ..closing }, Box::new(()), self.now + CLOSING_TIMEOUT);
+            let closing = Request { era: Some(self.eras.present()), ..closing };
+            self.submit(closing, Box::new(()), self.now + CLOSING_TIMEOUT);
         }
     }
 
