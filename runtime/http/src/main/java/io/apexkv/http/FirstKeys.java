@@ -12,6 +12,7 @@ import java.util.TreeSet;
 /**
  * The first keys of a scan, merged from one page of each group. The client's own merge holds a page
  * of every group at once. With a thousand groups and large values, that is more than a node's heap.
+ * Pages may be added by another thread.
  */
 final class FirstKeys {
 
@@ -26,6 +27,9 @@ final class FirstKeys {
   /** As {@link Page#rest}. It lacks no key before this bound, and holds none behind it. */
   private byte @Nullable [] rest;
 
+  /** The keys of the page whose end is that bound; else 0. */
+  private int boundingPageKeys;
+
   FirstKeys(boolean isBackwards, int limit) {
     this.isBackwards = isBackwards;
     this.limit = limit;
@@ -34,7 +38,7 @@ final class FirstKeys {
   }
 
   /** The part of a scan whose keys can still be among the first. */
-  Scan narrow(Scan scan) {
+  synchronized Scan narrow(Scan scan) {
     if (rest == null) {
       return scan;
     }
@@ -42,11 +46,15 @@ final class FirstKeys {
   }
 
   /** Takes the first page of one more group. */
-  void add(Page page) {
-    items.addAll(page.items());
-    bytes += page.items().stream().mapToLong(FirstKeys::size).sum();
+  synchronized void add(Page page) {
     if (!page.isLast() && !isBehindRest(page.rest())) {
       rest = page.rest();
+      boundingPageKeys = page.items().size();
+    }
+    for (KeyValue item : page.items()) {
+      if (!isBehindRest(item.key()) && items.add(item)) {
+        bytes += size(item);
+      }
     }
     while (!items.isEmpty() && isBehindRest(items.last().key())) {
       dropLast();
@@ -54,7 +62,13 @@ final class FirstKeys {
     while (items.size() > limit || (bytes > MOST_BYTES && items.size() > 1)) {
       KeyValue dropped = dropLast();
       rest = isBackwards ? items.last().key() : dropped.key();
+      boundingPageKeys = 0;
     }
+  }
+
+  /** Whether keys are missing only because a group's page was limited to so many. */
+  synchronized boolean isCutBy(int pageKeys) {
+    return boundingPageKeys == pageKeys && items.size() < limit;
   }
 
   private boolean isBehindRest(byte[] key) {
@@ -71,12 +85,12 @@ final class FirstKeys {
     return (long) item.key().length + item.value().length;
   }
 
-  Collection<KeyValue> items() {
+  synchronized Collection<KeyValue> items() {
     return items;
   }
 
   /** The next {@code from}, or backwards the next {@code to}; null if no keys follow. */
-  byte @Nullable [] rest() {
+  synchronized byte @Nullable [] rest() {
     return rest;
   }
 }

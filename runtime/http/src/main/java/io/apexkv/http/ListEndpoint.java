@@ -8,7 +8,9 @@ import io.apexkv.client.core.Page;
 import io.apexkv.client.core.Scan;
 import io.apexkv.kernel.wire.ScanRange;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
 import tools.jackson.core.JsonGenerator;
@@ -18,8 +20,8 @@ final class ListEndpoint {
 
   static final String PATH = "/v1/kv";
 
-  /** Each may bring a value of 1 MiB. */
-  private static final int PAGES_AT_ONCE = 4;
+  /** The client's thread merges each page as it arrives, so these do not pile up on the heap. */
+  private static final int PAGES_AT_ONCE = 128;
 
   private final Quota lists = new Quota(4, "lists of keys");
 
@@ -52,14 +54,24 @@ final class ListEndpoint {
       if (isQuorum) {
         first.add(quorumKeys.page(call, query.keyspace(), scan.limit(limit)));
       } else {
-        read(call, scan.limit(limit), first);
+        List<Long> groups = groups(scan);
+        int pageKeys = pageKeys(limit, groups.size());
+        read(groups, scan.limit(pageKeys), first);
+        if (first.isCutBy(pageKeys)) { // keys with one hash tag are all in one group
+          first = new FirstKeys(isBackwards, limit);
+          read(groups, scan.limit(limit), first);
+        }
+        if (!groups.isEmpty()) {
+          clients.confirm(call, groups.getLast());
+        }
       }
+      Collection<KeyValue> items = first.items();
       byte[] rest = first.rest();
       StreamedAnswer answer = call.stream("application/json");
       answer.object(
           json -> {
             json.writeArrayPropertyStart("items");
-            first.items().forEach(item -> write(json, item, keysOnly, isQuorum));
+            items.forEach(item -> write(json, item, keysOnly, isQuorum));
             json.writeEndArray();
             if (rest != null) {
               String bound = isBackwards ? "to" : "from";
@@ -80,20 +92,22 @@ final class ListEndpoint {
     return limit;
   }
 
-  private void read(HttpCall call, Scan scan, FirstKeys first) throws HttpRefusal {
-    List<Long> groups = groups(scan);
+  /** A group's share of an answer, plus four standard deviations. */
+  private static int pageKeys(int limit, int groups) {
+    double share = (double) limit / Math.max(1, groups);
+    return (int) Math.min(limit, share + 4 * Math.sqrt(share) + 4);
+  }
+
+  private void read(List<Long> groups, Scan scan, FirstKeys first) throws HttpRefusal {
     for (List<Long> some : groups.stream().gather(Gatherers.windowFixed(PAGES_AT_ONCE)).toList()) {
       Scan narrowed = first.narrow(scan);
-      for (var asked : some.stream().map(group -> ask(group, narrowed)).toList()) {
-        Outcome outcome = asked.join();
-        if (!(outcome instanceof Page page)) {
-          throw HttpRefusal.of(outcome);
+      List<CompletableFuture<Optional<Outcome>>> failures =
+          some.stream().map(group -> ask(group, narrowed, first)).toList();
+      for (var failure : failures.reversed()) { // waits about once
+        if (failure.join().isPresent()) {
+          throw HttpRefusal.of(failure.join().orElseThrow());
         }
-        first.add(page);
       }
-    }
-    if (!groups.isEmpty()) {
-      clients.confirm(call, groups.getLast());
     }
   }
 
@@ -105,8 +119,18 @@ final class ListEndpoint {
     }
   }
 
-  private CompletableFuture<Outcome> ask(long group, Scan scan) {
-    return clients.ask(ClientRequest.scan(group, scan));
+  /** Adds a group's page; the result is the outcome if that is no page. */
+  private CompletableFuture<Optional<Outcome>> ask(long group, Scan scan, FirstKeys first) {
+    return clients
+        .ask(ClientRequest.scan(group, scan))
+        .thenApply(
+            outcome -> {
+              if (!(outcome instanceof Page page)) {
+                return Optional.of(outcome);
+              }
+              first.add(page);
+              return Optional.empty();
+            });
   }
 
   private static void write(JsonGenerator json, KeyValue item, boolean keysOnly, boolean isQuorum) {

@@ -142,6 +142,17 @@ class ListEndpointTest {
   }
 
   @Test
+  void anAnswerIsFullAlthoughOneGroupHasAllItsKeys() throws IOException {
+    try (ApexClient client = ApexClient.connect(node.served().localAddress())) {
+      IntStream.range(0, 120)
+          .mapToObj(i -> client.putAsync("tagged{a}" + i, "v"))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+    assertEquals(100, get("/v1/kv?prefix=tagged&limit=100").get("items").size());
+  }
+
+  @Test
   void anAnswerHasAMebibyteOrOneKey() throws IOException {
     List<String> large = IntStream.range(0, 5).mapToObj(i -> "large" + i).toList();
     for (String key : large) {
