@@ -24,17 +24,12 @@ import org.apache.hc.core5.http.protocol.HttpDateGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One request and its answer. */
+/** One request and its answer. The answer goes into the connection's {@link BodyBuffer}. */
 final class HttpCall {
 
   static final JsonMapper JSON = JsonMapper.shared();
 
-  /** A small answer goes out in one packet. */
   private static final int BUFFER_BYTES = 1 << 10;
-
-  /** For each write, the JDK takes that much memory outside of the heap. */
-  private static final int WRITE_BYTES = 16 << 10;
-
   private static final int CHUNK_BYTES = 4 << 10;
 
   private final HttpConnection connection;
@@ -148,15 +143,14 @@ final class HttpCall {
   /** Tells a client to send its body, if it waits for that. */
   void inviteBody() throws IOException {
     if (!request.isHttp10() && request.hasToken("Expect", "100-continue")) {
-      connection.startWriteTimeout();
-      connection.output().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(ISO_8859_1));
+      connection.write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(ISO_8859_1));
     }
   }
 
-  /** The next bytes of the request's body; fewer only at its end. */
-  byte[] readUpTo(int bytes) throws IOException, HttpRefusal {
+  /** Moves the request's body into the connection's buffer; stops beyond {@code maxBytes}. */
+  void receiveBody(int maxBytes) throws IOException, HttpRefusal {
     try {
-      return request.body().readNBytes(bytes);
+      connection.buffer.receive(request.body(), maxBytes);
     } catch (MalformedChunkCodingException | MessageConstraintException broken) {
       staysOpen = false;
       throw HttpRefusal.malformed("The chunks of the body are invalid. Send a Content-Length.");
@@ -178,15 +172,15 @@ final class HttpCall {
     head.append(EnglishReasonPhraseCatalog.INSTANCE.getReason(code, Locale.ROOT)).append("\r\n");
     answerHeaders.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
 
-    connection.startWriteTimeout();
+    connection.buffer.clear(); // a refused request leaves its body there
     SessionOutputBuffer buffer = new SessionOutputBufferImpl(BUFFER_BYTES);
-    buffer.write(head.append("\r\n").toString().getBytes(ISO_8859_1), connection.output());
+    buffer.write(head.append("\r\n").toString().getBytes(ISO_8859_1), connection.buffer);
     return buffer;
   }
 
   /** An answer without a body. */
   void send(int code) throws IOException {
-    begin(code).flush(connection.output());
+    begin(code).flush(connection.buffer);
   }
 
   /** Begins an answer with status 200 whose length is not known. */
@@ -198,11 +192,10 @@ final class HttpCall {
     }
     if (request.isHttp10()) {
       staysOpen = false;
-      return new StreamedAnswer(new IdentityOutputStream(begin(200), connection.output()));
+      return new StreamedAnswer(new IdentityOutputStream(begin(200), connection.buffer));
     }
     setHeader("Transfer-Encoding", "chunked");
-    return new StreamedAnswer(
-        new ChunkedOutputStream(begin(200), connection.output(), CHUNK_BYTES));
+    return new StreamedAnswer(new ChunkedOutputStream(begin(200), connection.buffer, CHUNK_BYTES));
   }
 
   void send(int code, JsonNode body) throws IOException {
@@ -212,11 +205,7 @@ final class HttpCall {
   void send(int code, String type, byte[] body) throws IOException {
     setHeader("Content-Type", type);
     setHeader("Content-Length", Integer.toString(body.length));
-    SessionOutputBuffer buffer = begin(code);
-    OutputStream out = connection.output();
-    for (int at = 0; at < body.length && !isHead(); at += WRITE_BYTES) {
-      buffer.write(body, at, Math.min(WRITE_BYTES, body.length - at), out);
-    }
-    buffer.flush(out);
+    send(code);
+    connection.buffer.write(body, 0, isHead() ? 0 : body.length);
   }
 }

@@ -8,12 +8,12 @@ import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -27,6 +27,8 @@ final class HttpConnection {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final long NO_DEADLINE = Long.MIN_VALUE;
+
+  final BodyBuffer buffer;
 
   private final HttpListener listener;
   private final Socket accepted;
@@ -50,6 +52,7 @@ final class HttpConnection {
     this.accepted = socket;
     this.socket = socket;
     caller = RemoteCaller.at(socket.getInetAddress());
+    buffer = new BodyBuffer(this, listener.bodies);
   }
 
   RemoteCaller caller() {
@@ -70,9 +73,9 @@ final class HttpConnection {
         isIdle = false;
         listener.touch(this);
         boolean keepAlive = answer(reader);
-        isIdle = true;
-        writeDeadlineNanos = NO_DEADLINE;
         listener.touch(this);
+        buffer.send();
+        isIdle = true;
         if (!keepAlive || !reader.skipBody()) {
           socket.shutdownOutput();
           reader.skipAll();
@@ -83,6 +86,7 @@ final class HttpConnection {
     } catch (IOException gone) {
       // The client has disconnected, timed out, or was evicted.
     } finally {
+      buffer.clear();
       listener.closed(this);
     }
   }
@@ -152,15 +156,23 @@ final class HttpConnection {
     }
   }
 
-  OutputStream output() throws IOException {
-    return socket.getOutputStream();
+  /** Blocks until the socket has taken the bytes, or the write timeout has closed it. */
+  void write(byte[] bytes) throws IOException {
+    writeDeadlineNanos = System.nanoTime() + listener.writeTimeout.toNanos();
+    socket.getOutputStream().write(bytes);
+    writeDeadlineNanos = NO_DEADLINE;
+  }
+
+  /** Lets idle connections be evicted before this one. */
+  void madeProgress() {
+    listener.touchUnlessPinned(this);
   }
 
   boolean isLastRequest() {
     return listener.isStopping();
   }
 
-  /** Protects this connection from eviction until its request completes. */
+  /** Protects this connection from eviction until its response is buffered. */
   void pin() throws IOException {
     if (!listener.pin(this)) {
       throw new SocketException("closed to make room");
@@ -195,15 +207,13 @@ final class HttpConnection {
     }
   }
 
-  /** Starts the timeout for the client to read a response, or one streamed event. */
-  void startWriteTimeout() {
-    writeDeadlineNanos = System.nanoTime() + listener.writeTimeout.toNanos();
-  }
-
   void abortIfLate() {
     long deadlineNanos = writeDeadlineNanos;
     if (deadlineNanos != NO_DEADLINE && System.nanoTime() - deadlineNanos > 0) {
       abort();
+    } else if (deadlineNanos != NO_DEADLINE) {
+      // Retries the write. Linux would wake it only when a third of the socket's buffer is free.
+      LockSupport.unpark(thread);
     }
   }
 

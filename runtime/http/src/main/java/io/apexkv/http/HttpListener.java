@@ -34,12 +34,15 @@ final class HttpListener implements AutoCloseable {
   private static final long PAUSE_MILLIS = 20;
   private static final long STOP_SECONDS = 1;
 
+  private static final long BODY_BYTES = 256L << 20;
+
   final Handler handler;
   final Duration writeTimeout;
   final ServerTls tls;
   final Audit audit;
   final AuthState logins;
   final Quota largeHeads = new Quota(128, "requests with large headers");
+  final BodyBuffer.Budget bodies = new BodyBuffer.Budget(BODY_BYTES);
 
   private final ServerSocket socket = new ServerSocket();
   private final int maxConnections;
@@ -53,7 +56,7 @@ final class HttpListener implements AutoCloseable {
   private final Thread watchdog;
 
   /**
-   * @param writeTimeout how long a client may take to read a response, or one streamed event
+   * @param writeTimeout how long a client may take to read the next 16 KiB of a response
    * @throws IOException if the port is in use
    */
   HttpListener(
@@ -141,8 +144,15 @@ final class HttpListener implements AutoCloseable {
     evictable.add(connection.caller(), connection, 1);
   }
 
+  /** Like {@link #touch}, but a pinned connection stays pinned. */
+  synchronized void touchUnlessPinned(HttpConnection connection) {
+    if (evictable.has(connection)) {
+      touch(connection);
+    }
+  }
+
   /**
-   * Protects a connection from eviction until its request completes.
+   * Protects a connection from eviction until its response is buffered.
    *
    * @return false if it is being closed already
    */

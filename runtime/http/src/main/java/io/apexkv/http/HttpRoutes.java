@@ -66,6 +66,7 @@ final class HttpRoutes {
         call.logIn();
       }
       if (forKey) {
+        KeyEndpoint.receiveValue(call);
         kept(keys::answer).answer(call);
       } else if (call.path().equals(ListEndpoint.PATH) && call.method().equals("DELETE")) {
         kept(within(deletions, _ -> new RangeDeletionEndpoint(clients, call).answer()))

@@ -12,15 +12,12 @@ import io.apexkv.kernel.users.Permission;
 import io.apexkv.kernel.wire.ClauseKind;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * {@code /v1/kv/{key}}. Each request may hold a small value. Only a few may hold a large one, so
- * slow clients neither fill the heap nor delay small values.
+ * {@code /v1/kv/{key}}. Each request may hold a small value on the heap, but only a few a large
+ * one.
  */
 final class KeyEndpoint {
 
@@ -34,8 +31,6 @@ final class KeyEndpoint {
   /** No new try of a write begins after so long. */
   private static final long TRIES_NANOS = Duration.ofSeconds(5).toNanos();
 
-  // Writes that wait for memory must not hold up reads.
-  private final Quota largeReads = new Quota(4, "reads over 16 KiB");
   private final Quota largeWrites = new Quota(4, "writes over 16 KiB");
 
   /** Any read may bring a large value. */
@@ -52,20 +47,36 @@ final class KeyEndpoint {
     quorumKeys = new QuorumKeys(clients, ownAddress);
   }
 
-  void answer(HttpCall call) throws IOException, HttpRefusal {
-    byte[] key = call.keyAfter(PREFIX);
-    call.rights().requireKey(call.isRead() ? Permission.READ : Permission.WRITE, key);
-    try (Quota.Claim large = (call.isRead() ? largeReads : largeWrites).claim(call.connection())) {
-      if (QueryString.namesQuorumKeyspace(call)) {
-        answerInQuorumKeyspace(call, key, large);
-      } else {
-        answerInDefaultKeyspace(call, key, large);
+  /** Waits for the value of a PUT, before the request takes any quota. */
+  static void receiveValue(HttpCall call) throws IOException, HttpRefusal {
+    if (call.method().equals("PUT")) {
+      call.rights().requireKey(Permission.WRITE, call.keyAfter(PREFIX));
+      checkBodyHeaders(call);
+      call.receiveBody(MOST_BYTES);
+      if (call.connection().buffer.size() > MOST_BYTES) {
+        throw tooLarge();
       }
     }
   }
 
-  private void answerInDefaultKeyspace(HttpCall call, byte[] key, Quota.Claim large)
-      throws IOException, HttpRefusal {
+  void answer(HttpCall call) throws IOException, HttpRefusal {
+    byte[] key = call.keyAfter(PREFIX);
+    call.rights().requireKey(call.isRead() ? Permission.READ : Permission.WRITE, key);
+    boolean isQuorum = QueryString.namesQuorumKeyspace(call);
+    Quota quota = !call.isRead() ? largeWrites : isQuorum ? quorumReads : reads;
+    try (Quota.Claim heap = quota.claim(call.connection())) {
+      if (call.isRead() || call.connection().buffer.size() > SMALL_BYTES) {
+        heap.take();
+      }
+      if (isQuorum) {
+        answerInQuorumKeyspace(call, key);
+      } else {
+        answerInDefaultKeyspace(call, key);
+      }
+    }
+  }
+
+  private void answerInDefaultKeyspace(HttpCall call, byte[] key) throws IOException, HttpRefusal {
     Precondition condition = Precondition.of(call);
     switch (call.method()) {
       case "HEAD" -> {
@@ -81,31 +92,24 @@ final class KeyEndpoint {
         }
       }
       case "GET" -> {
-        ReadFrom from = readFrom(call);
-        Outcome.Item item =
-            read(reads, () -> item(call, key, from), one -> one.value().length, large);
+        Outcome.Item item = item(call, key, readFrom(call));
         setTag(call, item.version());
         send(call, condition, item.version(), item.value());
       }
-      case "PUT" -> put(call, key, condition, large);
+      case "PUT" -> put(call, key, condition);
       case "DELETE" -> delete(call, key, condition);
       default -> throw call.wrongMethod(METHODS);
     }
   }
 
-  private void answerInQuorumKeyspace(HttpCall call, byte[] key, Quota.Claim large)
-      throws IOException, HttpRefusal {
+  private void answerInQuorumKeyspace(HttpCall call, byte[] key) throws IOException, HttpRefusal {
     String keyspace = QuorumKeys.check(call, key);
     Stamped answer =
         switch (call.method()) {
-          case "GET", "HEAD" ->
-              read(
-                  quorumReads,
-                  () -> quorumKeys.get(call, keyspace, key),
-                  found -> found.value().map(value -> value.length).orElse(0),
-                  large);
+          case "GET", "HEAD" -> quorumKeys.get(call, keyspace, key);
           case "PUT" ->
-              quorumKeys.write(call, ClientRequest.putIn(keyspace, key, body(call, large)));
+              quorumKeys.write(
+                  call, ClientRequest.putIn(keyspace, key, call.connection().buffer.take()));
           case "DELETE" -> quorumKeys.write(call, ClientRequest.deleteIn(keyspace, key));
           default -> throw call.wrongMethod(METHODS);
         };
@@ -138,32 +142,6 @@ final class KeyEndpoint {
     return item;
   }
 
-  /** Asks the cluster for a value. */
-  private interface ValueLookup<T> {
-    T get() throws HttpRefusal;
-  }
-
-  /** If there is no room to keep the value, this waits without it, and then reads again. */
-  private <T> T read(Quota places, ValueLookup<T> fetch, ToIntFunction<T> bytes, Quota.Claim large)
-      throws HttpRefusal {
-    T found = readIfRoom(places, fetch, bytes, large);
-    if (found != null) {
-      return found;
-    }
-    large.take();
-    return Objects.requireNonNull(readIfRoom(places, fetch, bytes, large));
-  }
-
-  private <T> @Nullable T readIfRoom(
-      Quota places, ValueLookup<T> fetch, ToIntFunction<T> bytes, Quota.Claim large)
-      throws HttpRefusal {
-    try (Quota.Claim read = places.claim(large.connection())) {
-      read.take();
-      T found = fetch.get();
-      return bytes.applyAsInt(found) <= SMALL_BYTES || large.tryTake() ? found : null;
-    }
-  }
-
   private static void send(HttpCall call, Precondition condition, long version, byte[] value)
       throws IOException, HttpRefusal {
     if (isModified(call, condition, version)) {
@@ -186,21 +164,6 @@ final class KeyEndpoint {
 
   private static void setTag(HttpCall call, long version) {
     call.setHeader("ETag", "\"" + version + "\"");
-  }
-
-  private static byte[] body(HttpCall call, Quota.Claim large) throws IOException, HttpRefusal {
-    checkBodyHeaders(call);
-
-    byte[] first = call.readUpTo(SMALL_BYTES + 1);
-    if (first.length <= SMALL_BYTES) {
-      return first;
-    }
-    large.take();
-    byte[] rest = call.readUpTo(MOST_BYTES + 1 - first.length);
-    if (first.length + rest.length > MOST_BYTES) {
-      throw tooLarge();
-    }
-    return ByteBuffer.allocate(first.length + rest.length).put(first).put(rest).array();
   }
 
   private static void checkBodyHeaders(HttpCall call) throws HttpRefusal {
@@ -231,10 +194,10 @@ final class KeyEndpoint {
   }
 
   /** Always a transaction, because only its result tells the new version. */
-  private void put(HttpCall call, byte[] key, Precondition condition, Quota.Claim large)
+  private void put(HttpCall call, byte[] key, Precondition condition)
       throws IOException, HttpRefusal {
     Duration timeToLive = timeToLive(new QueryString(call, "ttl"));
-    byte[] value = body(call, large);
+    byte[] value = call.connection().buffer.take();
     UnaryOperator<Transaction> put =
         it -> timeToLive == null ? it.put(key, value) : it.put(key, value, timeToLive);
     setTag(call, write(call, key, condition, put).version());
@@ -285,7 +248,11 @@ final class KeyEndpoint {
       throws HttpRefusal {
     long beganNanos = System.nanoTime();
     do {
-      long version = metadata(call, key, ReadFrom.LEADER).version();
+      long version;
+      try (Quota.Claim read = reads.claim(call.connection())) {
+        read.take();
+        version = metadata(call, key, ReadFrom.LEADER).version();
+      }
       if (!condition.passesIfMatch(version) || !condition.passesIfNoneMatch(version)) {
         throw HttpRefusal.conditionFailed();
       }
@@ -305,16 +272,13 @@ final class KeyEndpoint {
   private record Metadata(long version, long length) {}
 
   private Metadata metadata(HttpCall call, byte[] key, ReadFrom from) throws HttpRefusal {
-    try (Quota.Claim read = reads.claim(call.connection())) {
-      read.take();
-      return switch (clients.read(call, key, from, ClientRequest::getLength)) {
-        case TransactionResult result ->
-            new Metadata(result.get(0).version(), result.get(0).number());
-        case Outcome.Item item -> new Metadata(item.version(), item.value().length);
-        case Outcome.NotFound absent -> new Metadata(Precondition.ABSENT, 0);
-        case Outcome other -> throw HttpRefusal.of(other);
-      };
-    }
+    return switch (clients.read(call, key, from, ClientRequest::getLength)) {
+      case TransactionResult result ->
+          new Metadata(result.get(0).version(), result.get(0).number());
+      case Outcome.Item item -> new Metadata(item.version(), item.value().length);
+      case Outcome.NotFound absent -> new Metadata(Precondition.ABSENT, 0);
+      case Outcome other -> throw HttpRefusal.of(other);
+    };
   }
 
   private TransactionResult transact(Transaction transaction) throws HttpRefusal {

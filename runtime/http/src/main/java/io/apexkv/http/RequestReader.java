@@ -45,6 +45,7 @@ final class RequestReader {
     }
   }
 
+  /** For a request's whole head, and for each pause in its body. */
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   /** Holds the prefix and both bounds of a list with all bytes escaped, and a browser's headers. */
@@ -246,6 +247,9 @@ final class RequestReader {
         throw headTooLarge();
       }
       checkHeap();
+      if (large == null) {
+        deadlineNanos = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
+      }
       long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
       if (leftMillis <= 0) {
         throw new SocketTimeoutException("the request took too long");

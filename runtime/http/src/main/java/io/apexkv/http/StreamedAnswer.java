@@ -14,7 +14,9 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.ObjectWriter;
 
-/** A body that is sent while it is made. JSON can be six times as long as the value in it. */
+/**
+ * A body that leaves the heap while it is made. JSON can be six times as long as the value in it.
+ */
 record StreamedAnswer(OutputStream out) {
 
   private static final ObjectWriter WRITER =

@@ -201,13 +201,13 @@ final class WatchEndpoint {
         Optional<WatchEvent> event = watch.next(Duration.ZERO);
         if (event.isEmpty()) {
           answer.flush();
+          call.connection().buffer.send();
           event = watch.next(KEEP_ALIVE);
         }
         if (event.isPresent() && System.nanoTime() - confirmedUntilNanos >= 0) {
           confirmPermissions(call, event.get().key(), answer);
           confirmedUntilNanos = System.nanoTime() + CONFIRMED_NANOS;
         }
-        call.connection().startWriteTimeout();
         call.rights().requireAgain();
         if (event.isPresent()) {
           WatchEvent change = event.get();
@@ -218,6 +218,7 @@ final class WatchEndpoint {
           // The position of a quiet watch must stay within the history.
           answer.text(withoutChange(watch.isCutOff() ? "no-leader" : "progress", watch));
         }
+        call.connection().buffer.send();
       }
     } catch (ApexException ended) {
       answer.text("event: failure\ndata: " + HttpRefusal.of(ended).json() + "\n\n");
@@ -230,12 +231,10 @@ final class WatchEndpoint {
   private void confirmPermissions(HttpCall call, byte[] key, StreamedAnswer answer)
       throws IOException, HttpRefusal {
     while (true) {
-      call.connection().startWriteTimeout();
       try {
         clients.confirmPermissions(call, key);
         return;
       } catch (HttpRefusal refusal) {
-        call.connection().startWriteTimeout();
         call.rights().requireAgain();
         if (!refusal.isTemporary()) {
           throw refusal;
@@ -243,6 +242,7 @@ final class WatchEndpoint {
       }
       answer.text("event: no-leader\ndata: {}\n\n"); // no id: the position is past the event
       answer.flush();
+      call.connection().buffer.send();
       LockSupport.parkNanos(RETRY_NANOS);
     }
   }

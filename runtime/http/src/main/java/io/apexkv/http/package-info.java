@@ -8,6 +8,7 @@
  *   HttpFront         sets the bounds
  *   HttpListener      accepts connections, and closes the oldest one if there is no room
  *   HttpConnection    runs the requests of one: RequestReader reads each, HttpCall answers it
+ *   BodyBuffer        holds a body while it waits for a slow client
  *   HttpRoutes        asks BrowserGuard, finds the endpoint, turns an HttpRefusal into JSON
  *     KeyEndpoint       /v1/kv/{key}, with QuorumKeys for ?keyspace=
  *     ListEndpoint      /v1/kv?prefix=, with FirstKeys to merge the groups

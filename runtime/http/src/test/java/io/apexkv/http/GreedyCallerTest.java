@@ -69,24 +69,4 @@ class GreedyCallerTest {
       assertEquals("503", status(greedy.add(watch)));
     }
   }
-
-  @Test
-  void largeWrites() throws IOException {
-    String value = "v".repeat(20_000);
-    String put =
-        NodeWithHttp.head("PUT /v1/kv/large", "Content-Length: " + value.length()) + "\r\n" + value;
-    try (Crowd modest = new Crowd(node.front(), ELSEWHERE);
-        Crowd greedy = new Crowd(node.front())) {
-      for (int i = 0; i < 4; i++) {
-        greedy.add(put.substring(0, put.length() - 1));
-      }
-      String last;
-      do {
-        last = status(greedy.add(put));
-      } while (last.equals("204"));
-      assertEquals("503", last);
-
-      assertEquals("204", status(modest.add(put)));
-    }
-  }
 }

@@ -97,7 +97,7 @@ class HttpAbuseTest {
         assertEquals("200", status(reader));
         reader.getInputStream().skipNBytes(MIB);
       }
-      assertOnlyLargeValuesWait();
+      assertOthersAreServed();
       client.put("k", "v");
       assertEquals(0, node.terminate());
       assertFalse(node.errors().contains("OutOfMemoryError"), node.errors());
@@ -105,7 +105,7 @@ class HttpAbuseTest {
   }
 
   /** Half of the crowd asks for values and reads none. The others stop before their last byte. */
-  private void assertOnlyLargeValuesWait() throws Exception {
+  private void assertOthersAreServed() throws Exception {
     byte[] gets = GET_LARGE.repeat(40).getBytes(US_ASCII);
     byte[] put = (PUT_LARGE + "v".repeat(MIB - 1)).getBytes(US_ASCII);
     for (int i = 0; i < CROWD; i++) {
@@ -113,13 +113,11 @@ class HttpAbuseTest {
       byte[] request = i % 2 == 0 ? gets : put;
       Thread.startVirtualThread(() -> writeUntilClosed(out, request));
     }
-    String last;
-    do {
+    for (int i = 0; i < CROWD; i++) {
       try (Socket one = send(httpPort, GET_LARGE)) {
-        last = status(one);
+        assertEquals("200", status(one));
       }
-    } while (last.equals("200"));
-    assertEquals("503", last);
+    }
     assertEquals("404", status(send(httpPort, GET_LARGE.replace("large", "small"))));
     closeSockets();
   }
