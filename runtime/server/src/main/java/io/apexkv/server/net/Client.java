@@ -21,11 +21,8 @@ import java.nio.ByteBuffer;
  */
 final class Client implements ConnectionRole, Codec.RequestSink {
 
-  /** A frame may take our patience, and a second more for each of so many bytes. */
-  private static final long FRAME_BYTES_A_SECOND = 64 << 10;
-
-  /** So much of what waits for it a client takes while our patience lasts. */
-  private static final int LEAST_TAKEN_BYTES = 64 << 10;
+  /** A client must send so much of a frame, or take so much of its answers, within the patience. */
+  static final int MIN_PROGRESS_BYTES = 64 << 10;
 
   /** What a request needs in the kernel, to wait for room in the log and be answered. */
   private static final long KERNEL_NANOS = 2_000_000_000L;
@@ -50,7 +47,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** Answers that may wait for the client before its requests have to wait. */
   private final int pauseBytes;
 
-  /** When the frame that is coming in began, and what had come of it by the last delivery. */
+  /** When the incoming frame last made progress, and what had come of it by the last delivery. */
   private long frameNanos;
 
   private int frameBytes;
@@ -71,6 +68,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** If its only request had to wait for its turn: when the answer is too late to be sent. */
   private long lateAtNanos = NEVER;
+
+  /** Since when only the rest of that request is missing. */
+  private long awaitsBytesNanos = NEVER;
 
   /** When the codec's nap ends, or {@link #NEVER} if it takes none. */
   private long wakeAtNanos = NEVER;
@@ -131,6 +131,10 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     if (backlogged) {
       link.excuse(Math.max(0, link.in.size() - frameBytes));
     }
+    if (lateAtNanos != NEVER && awaitsBytesNanos != NEVER) {
+      lateAtNanos += nowNanos - awaitsBytesNanos; // the client was still sending, not waiting
+    }
+    awaitsBytesNanos = NEVER;
     boolean anew = frameBytes == 0;
     boolean postponed = false;
     hasLateBytes = false;
@@ -151,6 +155,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
         } else if (!finishing && !anew && link.in.size() > frameBytes) {
           reportProgress(nowNanos);
         }
+        awaitsBytesNanos = owed == 0 ? nowNanos : NEVER;
         break;
       }
       if (owed == owedBefore) {
@@ -162,6 +167,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     if (anew) {
       frameNanos = nowNanos;
       progressNanos = nowNanos;
+    } else if (link.in.size() / MIN_PROGRESS_BYTES > frameBytes / MIN_PROGRESS_BYTES) {
+      frameNanos = nowNanos;
     }
     frameBytes = link.in.size();
     if (link.isOver() && !isHeld() && !postponed) {
@@ -427,14 +434,6 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     return owed <= 0 && !hasWork() && link.pendingBytes() == 0;
   }
 
-  /**
-   * How long the frame that is coming in may take by now: so that its size bounds its time, however
-   * regularly single bytes come.
-   */
-  private long frameMostNanos() {
-    return bounds.patienceNanos() + link.in.size() * 1_000_000_000L / FRAME_BYTES_A_SECOND;
-  }
-
   private boolean hasWork() {
     return link.in.size() > 0 || codec.isInCommand();
   }
@@ -455,7 +454,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     welcomeNanos = badge.mustAuthenticate() ? welcomeNanos : nowNanos;
     if (nowNanos - welcomeNanos > (wakeAtNanos == NEVER ? bounds.handshakeNanos() : patience)) {
       link.fail("it did not log in");
-    } else if (link.isStalled(nowNanos, patience, LEAST_TAKEN_BYTES)) {
+    } else if (link.isStalled(nowNanos, patience, MIN_PROGRESS_BYTES)) {
       link.fail(
           backlogged && (link.in.isFull() || !clients.hasSpareBuffers())
               ? "it reads no answers, and there is no room for more of its requests than "
@@ -468,14 +467,10 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       }
     } else if (isHeld()) {
       frameNanos = nowNanos; // we make it wait, not it us
-    } else if (link.in.size() > 0 && nowNanos - frameNanos > frameMostNanos()) {
+    } else if (link.in.size() > 0 && nowNanos - frameNanos > patience) {
       refuse(
           ErrorWord.MALFORMED,
-          "only the first "
-              + link.in.size()
-              + " bytes of a frame came within "
-              + frameMostNanos() / 1_000_000
-              + " ms");
+          "only the first " + link.in.size() + " bytes of a frame came in time");
       clients.deliverLater(link);
     }
   }

@@ -10,18 +10,19 @@ import io.apexkv.kernel.Inputs;
 final class Lingering implements ConnectionRole {
 
   private final Link link;
-  private final long untilNanos;
+  private final NetBounds bounds;
+  private long untilNanos;
   private boolean outputEnded;
 
-  private Lingering(Link link, long untilNanos) {
+  private Lingering(Link link, NetBounds bounds, long nowNanos) {
     this.link = link;
-    this.untilNanos = untilNanos;
+    this.bounds = bounds;
+    untilNanos = nowNanos + bounds.handshakeNanos();
   }
 
   /** Begins to close a link. */
   static void begin(Link link, NetBounds bounds, long nowNanos) {
-    Lingering role = new Lingering(link, nowNanos + bounds.handshakeNanos());
-    link.standAside();
+    Lingering role = new Lingering(link, bounds, nowNanos);
     link.become(role);
     role.discard();
     role.advance();
@@ -41,6 +42,7 @@ final class Lingering implements ConnectionRole {
 
   @Override
   public void written(int bytes, long nowNanos) {
+    untilNanos = nowNanos + bounds.handshakeNanos();
     advance();
   }
 
@@ -50,6 +52,7 @@ final class Lingering implements ConnectionRole {
       return;
     }
     if (link.pendingBytes() == 0) {
+      link.standAside();
       if (link.isOver()) {
         link.close();
       } else if (!outputEnded) {
@@ -71,7 +74,9 @@ final class Lingering implements ConnectionRole {
 
   @Override
   public void sweep(long nowNanos) {
-    if (nowNanos - untilNanos > 0) {
+    if (link.pendingBytes() > 0
+        ? link.isStalled(nowNanos, bounds.patienceNanos(), Client.MIN_PROGRESS_BYTES)
+        : nowNanos - untilNanos > 0) {
       link.close();
     }
   }

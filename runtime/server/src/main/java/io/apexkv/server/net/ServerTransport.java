@@ -510,6 +510,9 @@ public final class ServerTransport implements AutoCloseable {
       if (key.attachment() instanceof Link link && !link.isClosed()) {
         link.role().sweep(nowNanos);
         link.updateInterest();
+        if (key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0) {
+          writeLater(link); // Linux reports free space only when it is a third of the buffer
+        }
       }
     }
     for (SelectionKey key : acceptKeys) {

@@ -259,7 +259,7 @@ class ClientConnectionsTest {
     byte[] half = Arrays.copyOf(RawSocketClient.ping(1), 9);
     client.send(half);
     Answer error = client.read();
-    assertEquals("MALFORMED: only the first 9 bytes of a frame came within 400 ms", error.text());
+    assertEquals("MALFORMED: only the first 9 bytes of a frame came in time", error.text());
     assertTrue(client.ends());
     node.kernel.await("closed 1");
   }

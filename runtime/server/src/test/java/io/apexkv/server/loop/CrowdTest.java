@@ -184,6 +184,48 @@ class CrowdTest {
     assertTrue(isClosed(dripping));
   }
 
+  /** Its wait for the kernel at the start must not make its answer late. */
+  @Test
+  void aFrameMayTakeMinutesIfItsBytesFlow() throws Exception {
+    ToyNode node = start(ToyNode.BOUNDS);
+    RawSocketClient slow = connect(node);
+    RawSocketClient other = connect(node);
+    byte[] frame = RawSocketClient.frame(ClientCommand.PUT, 5, new byte[500_000]);
+    node.kernel.refusing = true;
+    slow.send(Arrays.copyOf(frame, 100));
+    node.kernel.await("refused 1");
+    node.kernel.refusing = false;
+    for (int at = 100; at < frame.length; at += 100_000) {
+      assertServed(other);
+      assertServed(other); // so what was sent before has been read
+      clock.skipSeconds(12);
+      assertServed(other);
+      slow.send(Arrays.copyOfRange(frame, at, Math.min(frame.length, at + 100_000)));
+    }
+    assertEquals(5, slow.read().sequence());
+  }
+
+  @Test
+  void aClientThatEndsItsSideAndPausesGetsAllItsAnswers() throws Exception {
+    ToyNode node = start(new TestBounds(ToyNode.BOUNDS).withClients(9, 32 << 20, 64 << 20));
+    RawSocketClient pausing = connect(node, 4096);
+    RawSocketClient other = connect(node);
+    ByteBuffer large = ByteBuffer.allocate(1 << 20);
+    assertServed(pausing);
+    for (int i = 0; i < 12; i++) { // more than the sockets take
+      node.kernel.post(host -> host.reply(1, large, 0, 1 << 20));
+    }
+    CompletableFuture<Boolean> queued = new CompletableFuture<>();
+    node.kernel.post(_ -> queued.complete(true));
+    queued.get();
+    pausing.endOutput();
+    node.kernel.await("closed 1");
+    clock.skipSeconds(10);
+    assertServed(other);
+    assertServed(other);
+    assertEquals(12 << 20, pausing.stream().readAllBytes().length);
+  }
+
   @Test
   void aClientThatTakesItsAnswersInDropsIsClosed() throws Exception {
     ToyNode node = start(ToyNode.BOUNDS);
