@@ -4,7 +4,7 @@ import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.ClientTls;
 import io.apexkv.kernel.base.Nullable;
 import java.util.List;
-import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -24,11 +24,10 @@ public final class NodeConnector {
     byAddress = dialers;
   }
 
-  /** Replaces the dialers of some addresses, until the next {@link #configure}. */
-  static void override(Map<String, NodeDialer> dialers) {
-    Function<String, NodeDialer> others = byAddress;
-    byAddress =
-        address -> dialers.containsKey(address) ? dialers.get(address) : others.apply(address);
+  /** Changes the dialer of each address, until the next {@link #configure}. */
+  public static void adapt(BiFunction<String, NodeDialer, NodeDialer> change) {
+    Function<String, NodeDialer> before = byAddress;
+    byAddress = address -> change.apply(address, before.apply(address));
   }
 
   public static NodeDialer dialer(String address) {

@@ -153,6 +153,11 @@ public final class NodeDialer {
         context, serverName, prefersPlain, user, secret, newTranslator, allowsPlainText, detour);
   }
 
+  /** Returns a copy whose sockets and clients never connect to these addresses. */
+  NodeDialer avoiding(List<String> addresses) {
+    return through(to -> addresses.contains(to) ? Optional.empty() : translator.translate(to));
+  }
+
   /** Returns a copy that sends its secret without TLS also beyond loopback. */
   public NodeDialer allowingPlainText() {
     return new NodeDialer(

@@ -17,7 +17,9 @@ import io.apexkv.cli.exchange.ExportCommand;
 import io.apexkv.cli.exchange.ImportCommand;
 import io.apexkv.cli.repl.CliCommand;
 import io.apexkv.cli.server.KeyspaceCommand;
+import io.apexkv.cli.status.StatusCommand;
 import io.apexkv.cli.users.RoleCommand;
+import io.apexkv.cli.users.UserClient;
 import io.apexkv.cli.users.UserCommand;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Address;
@@ -60,6 +62,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Commands that reach one node, and no server at its advertised address. */
@@ -209,8 +213,9 @@ class ForwardedPortTest {
     assertTrue(err.toString().contains("needs level 5"), err::toString);
   }
 
-  @Test
-  void anOpenClusterAtAnAdvertisedAddressGetsNoLogin() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anotherClusterAtAnAdvertisedAddressGetsNoLogin(boolean needsLogin) throws Exception {
     start(3, 1);
     forwardTo(_ -> true);
     String token = succeed(new UserCommand(), "add boss --role admin").strip();
@@ -219,6 +224,18 @@ class ForwardedPortTest {
     nodes.add(RunningNode.start(RunningNode.formatted(directory.resolve("other"), 1, alone, 1)));
     dialDirectly();
     new MapClient(List.of(foreign), LONG).await("get a map", map -> map.incarnation() != 0);
+    if (needsLogin) {
+      given = foreign;
+      String admin = succeed(new UserCommand(), "add other --role admin").strip();
+      NodeConnector.configure(_ -> NodeDialer.PLAIN.as("", admin));
+      new UserClient(List.of(foreign))
+          .change(table -> table.with(table.users().getFirst().withRoles(List.of())));
+      assertTrue(
+          new AdminClient(NodeDialer.PLAIN, foreign, LONG)
+              .tryCall(NodeConnection::describe)
+              .isEmpty());
+      given = FORWARDED;
+    }
     ByteArrayOutputStream received = new ByteArrayOutputStream();
     try (ServerSocket tap = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"))) {
       Thread.startVirtualThread(() -> relay(tap, Address.parse(foreign), received));
@@ -228,8 +245,13 @@ class ForwardedPortTest {
               .as("", token)
               .through(to -> Optional.of(to.equals(FORWARDED) ? target : tapped));
       NodeConnector.configure(_ -> dialer);
-      Gateways.use(List.of(FORWARDED), LONG);
       succeed(new UserCommand(), "list");
+      NodeConnector.configure(_ -> dialer);
+      succeed(new CliCommand(), "--timeout 60 -c PUT~a~1");
+      NodeConnector.configure(_ -> dialer);
+      succeed(new ExportCommand(), file("keys.jsonl"));
+      NodeConnector.configure(_ -> dialer);
+      var _ = run(new StatusCommand(), "--json");
     }
     assertTrue(received.size() > 0);
     assertFalse(received.toString(StandardCharsets.ISO_8859_1).contains(token));

@@ -46,7 +46,6 @@ final class ClusterConnection implements AutoCloseable {
 
   /** Replaces the client by one with the current credentials of {@link NodeConnector}. */
   void reconnect() {
-    nodes.asGateways(_ -> {});
     client.close();
     client = NodeConnector.client(nodes.addresses()).timeout(timeout).build();
   }

@@ -1,7 +1,6 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.admin.NodeConnector;
-import io.apexkv.admin.NodeDialer;
 import io.apexkv.admin.WideningCheck;
 import io.apexkv.client.history.HistoryName;
 import io.apexkv.etcd.copy.EtcdCopier;
@@ -85,8 +84,7 @@ record ImportUserWriter(ClusterConnection cluster, boolean ownsPeerPort, boolean
   private void write(boolean mayClose, UnaryOperator<UserTable> change) {
     if (mayClose) {
       // The change may end this command's permissions. It has created the keyspace, as an admin.
-      NodeDialer dialer = NodeConnector.dialer(cluster.addresses().getFirst()).asMember();
-      NodeConnector.configure(_ -> dialer);
+      NodeConnector.adapt((_, dialer) -> dialer.asMember());
       cluster.reconnect();
     }
     var _ = cluster.users().change(change);

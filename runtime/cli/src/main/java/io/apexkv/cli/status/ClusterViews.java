@@ -2,6 +2,7 @@ package io.apexkv.cli.status;
 
 import io.apexkv.admin.ClusterAffiliation;
 import io.apexkv.admin.ClusterDiscovery;
+import io.apexkv.admin.Gateways;
 import io.apexkv.admin.NodeProbe;
 import io.apexkv.admin.health.ClusterView;
 import io.apexkv.admin.health.NodeView;
@@ -87,6 +88,7 @@ public final class ClusterViews {
   public static ClusterView require(List<String> addresses) {
     List<NodeProbe.Answer> answers =
         ClusterAffiliation.askOneCluster(addresses, ClusterView.PATIENCE);
+    Gateways.protectLogin(addresses, answers, ClusterView.PATIENCE);
     ClusterView view = ClusterView.of(Reachable.answering(addresses, answers));
     if (view == null) {
       ConnectionErrors.requireNoRefusal(addresses, answers, ExitCodes.FAILED);

@@ -125,6 +125,7 @@ public final class Reachable {
           "no ApexKV node answers at " + String.join(", ", addresses) + ".",
           "Check that a node runs there, and that it listens on this address and port.");
     }
+    Gateways.protectLogin(addresses, answers, ClusterView.PATIENCE);
     return new Reachable(answering, null);
   }
 
