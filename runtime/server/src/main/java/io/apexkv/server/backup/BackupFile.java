@@ -288,8 +288,8 @@ public final class BackupFile implements Closeable {
   }
 
   /**
-   * How many items of group 1 are no keys, but parts of keyspaces with history. The first call
-   * reads that group. If it is damaged, the count is wrong.
+   * How many items of group 1 are no keys, but parts of keyspaces with history. It reads that
+   * group, unless that was done before. If it is damaged, the count is wrong.
    */
   public long historyItems() throws IOException {
     return internalItems(snapshots.getFirst()).history;
@@ -302,29 +302,10 @@ public final class BackupFile implements Closeable {
   }
 
   private InternalItems internalItems(SnapshotHeader snapshot) throws IOException {
-    InternalItems counts = internalItems.get(snapshot.group());
-    counts = counts == null ? countInternalItems(snapshot) : counts;
-    internalItems.put(snapshot.group(), counts);
-    return counts;
-  }
-
-  private InternalItems countInternalItems(SnapshotHeader snapshot) throws IOException {
-    int headBytes =
-        Items.HEADER_BYTES + Math.max(RevisionKeys.PREFIX_BYTES, HiddenKeys.PREFIX_BYTES);
-    long history = 0;
-    long hidden = 0;
-    for (long done = snapshot.sessionBytes(); done + headBytes <= snapshot.payloadBytes(); ) {
-      int bytes = (int) Math.min(PIECE_BYTES, snapshot.payloadBytes() - done);
-      ByteBuffer piece = read(payloadOffset(snapshot) + done, bytes);
-      for (long first = done; done - first + headBytes <= bytes; ) {
-        int at = (int) (done - first);
-        int key = at + Items.HEADER_BYTES;
-        history += RevisionKeys.isReserved(piece, key, Items.keyLength(piece, at)) ? 1 : 0;
-        hidden += HiddenKeys.isHidden(piece, key, Items.keyLength(piece, at)) ? 1 : 0;
-        done += Math.max(Items.HEADER_BYTES, Items.bytes(piece, at));
-      }
+    if (!internalItems.containsKey(snapshot.group())) {
+      var _ = scan(snapshot, _ -> {});
     }
-    return new InternalItems(history, hidden);
+    return Objects.requireNonNull(internalItems.get(snapshot.group()));
   }
 
   /** The size of the file. */
@@ -380,14 +361,34 @@ public final class BackupFile implements Closeable {
 
   /** Reads the sessions and items of a group. Damage is noticed only after the last piece. */
   void readPayload(SnapshotHeader snapshot, PieceSink sink) throws IOException, StartRefused {
+    requireChecksum(scan(snapshot, sink), snapshot.crc(), "the data of " + name(snapshot.group()));
+  }
+
+  /** Reads a group, counts its internal items, and returns its checksum. */
+  private int scan(SnapshotHeader snapshot, PieceSink sink) throws IOException {
+    int headBytes =
+        Items.HEADER_BYTES + Math.max(RevisionKeys.PREFIX_BYTES, HiddenKeys.PREFIX_BYTES);
     Crc crc = new Crc().begin();
+    long history = 0;
+    long hidden = 0;
+    long item = snapshot.sessionBytes();
     for (long done = 0; done < snapshot.payloadBytes(); done += PIECE_BYTES) {
-      int bytes = (int) Math.min(PIECE_BYTES, snapshot.payloadBytes() - done);
+      // The head of a piece's last item may reach into the next piece.
+      int bytes = (int) Math.min(PIECE_BYTES + headBytes, snapshot.payloadBytes() - done);
       ByteBuffer piece = read(payloadOffset(snapshot) + done, bytes);
-      crc.add(piece, 0, bytes);
+      while (item - done + headBytes <= bytes) {
+        int at = (int) (item - done);
+        int key = at + Items.HEADER_BYTES;
+        history += RevisionKeys.isReserved(piece, key, Items.keyLength(piece, at)) ? 1 : 0;
+        hidden += HiddenKeys.isHidden(piece, key, Items.keyLength(piece, at)) ? 1 : 0;
+        item += Math.max(Items.HEADER_BYTES, Items.bytes(piece, at));
+      }
+      piece = piece.slice(0, Math.min(bytes, PIECE_BYTES));
+      crc.add(piece, 0, piece.limit());
       sink.piece(piece);
     }
-    requireChecksum(crc.value(), snapshot.crc(), "the data of " + name(snapshot.group()));
+    internalItems.put(snapshot.group(), new InternalItems(history, hidden));
+    return crc.value();
   }
 
   private long payloadOffset(SnapshotHeader snapshot) {
