@@ -5,6 +5,7 @@ import io.apexkv.kernel.Knobs;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.backup.ChangeStream;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
@@ -12,7 +13,10 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ItemSink;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
@@ -102,7 +106,7 @@ final class ChangeCaptures {
   }
 
   /** Answers CAPTURE_CHANGES. A replica that lags behind a version would be a poor source. */
-  void begin(Request request, GroupService group, long minVersion) {
+  void begin(Request request, GroupService group, long minVersion, long maxBytes) {
     Backup backup = backupOf(request);
     if (backup == null && request.term == CONTINUES) {
       answers.error(request, "REFUSED: the change stream of this connection has ended");
@@ -123,8 +127,30 @@ final class ChangeCaptures {
       Capture capture = new Capture(group, backup.stream);
       backup.captures.put(group.number(), capture);
       group.state().engine().addChangeSink(capture);
-      answers.index(request, capture.reportedVersion);
+      if (!sendsItems(request, group, Math.min(maxBytes, memory.chunkBytes() / 8))) {
+        answers.index(request, capture.reportedVersion);
+      }
     }
+  }
+
+  /** Adds a small group's items to the answer, because a snapshot would cost a file and syncs. */
+  private boolean sendsItems(Request request, GroupService group, long maxBytes) {
+    Engine engine = group.state().engine();
+    long itemBytes = engine.bytes() + engine.size() * Items.HEADER_BYTES;
+    int payloadBytes = (int) itemBytes + Long.BYTES + Integer.BYTES;
+    if (itemBytes >= maxBytes
+        || engine.diskTier() != null
+        || group.state().isChanging()
+        || !answers.hasRoom(request, ClientFrame.HEADER_BYTES + payloadBytes)) {
+      return false;
+    }
+    ByteBuffer payload = ByteBuffer.allocate(payloadBytes).putLong(group.version());
+    ResidentKeys.forEachItem(
+        engine, item -> payload.put(item.buffer().slice(item.item(), item.itemBytes())));
+    payload.putInt(new Crc().begin().add(payload, 0, payload.position()).value());
+    Check.that(!payload.hasRemaining(), "a group in memory has all its items in the memtable");
+    answers.whole(request, ClientAnswer.INDEX, payload.clear());
+    return true;
   }
 
   private @Nullable Backup backupOf(Request request) {

@@ -58,11 +58,12 @@ public final class CutRequests implements CommandHandler {
       case ClientCommand.CAPTURE_CHANGES -> {
         if (serves(
             request,
-            length == PAYLOAD + 16,
-            "CAPTURE_CHANGES has a payload of 16 bytes: group and index")) {
+            length == PAYLOAD + 16 || length == PAYLOAD + 24,
+            "CAPTURE_CHANGES has a payload of 16 or 24 bytes: group, index and bytes")) {
           GroupService group = routes.findOrRefuse(request, frame, offset);
           if (group != null) {
-            captures.begin(request, group, frame.getLong(offset + PAYLOAD + 8));
+            long maxBytes = length == PAYLOAD + 24 ? frame.getLong(offset + PAYLOAD + 16) : 0;
+            captures.begin(request, group, frame.getLong(offset + PAYLOAD + 8), maxBytes);
           }
         }
       }

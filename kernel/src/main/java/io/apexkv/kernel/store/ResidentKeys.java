@@ -33,6 +33,16 @@ public final class ResidentKeys {
     return memtable.step(backwards, item) && skipInvisible(memtable, backwards, item);
   }
 
+  /** Visits all items in memory, also hidden ones. The visitor must not change the engine. */
+  public static void forEachItem(Engine engine, Consumer<ValueRef> visitor) {
+    MemoryEngine memtable = engine.memtable();
+    ValueRef item = new ValueRef();
+    boolean hasItem = memtable.firstFrom(KeySpan.OPEN, 0, 0, item);
+    for (; hasItem; hasItem = memtable.step(false, item)) {
+      visitor.accept(item);
+    }
+  }
+
   /** Visits the hidden records of two-phase commit. The visitor must not change the engine. */
   public static void forEachTxnRecord(Engine engine, Consumer<ValueRef> visitor) {
     MemoryEngine memtable = engine.memtable();

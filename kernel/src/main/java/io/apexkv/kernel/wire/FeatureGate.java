@@ -10,6 +10,7 @@ public enum FeatureGate {
   ATOMIC_SCANS(ClusterLevel.FIVE, "an atomic scan"),
   RELAYED_WATCHES(ClusterLevel.FIVE, "a watch without a replica"),
   DIRECTED_REQUESTS(ClusterLevel.FIVE, "a request for another server"),
+  SMALL_GROUPS(ClusterLevel.FIVE, "a backup of a small partition from memory"),
   SLICES(ClusterLevel.FIVE, "a write of over 64 clauses across partitions"),
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),
   SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment"),

@@ -12,11 +12,11 @@ import io.apexkv.kernel.wire.ErrorCause;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * The state machine that saves all groups. First the leaders confirm with a majority how far their
@@ -60,8 +60,7 @@ public final class Backup implements AutoCloseable {
     private boolean leadsTo(State next) {
       return switch (this) {
         case READING_INDEX -> next == READING_INDEX || next == CAPTURING || next == COPYING;
-        case CAPTURING -> next == COPYING;
-        case COPYING -> next == CAPTURING || next == COPYING || next == FINDING_CUT;
+        case CAPTURING, COPYING -> next == CAPTURING || next == COPYING || next == FINDING_CUT;
         case FINDING_CUT -> next == CATCHING_UP;
         case CATCHING_UP -> next == ROLLING_FORWARD || next == CAPTURING;
         case ROLLING_FORWARD -> next == ROLLING_FORWARD;
@@ -77,8 +76,10 @@ public final class Backup implements AutoCloseable {
    *     at its own moment
    * @param timeoutNanos of each step
    * @param pieceBytes the size of a fetch, a multiple of a block's payload
+   * @param asksForItems whether a group of up to one piece may come without a snapshot
    */
-  public record Options(int groups, int maxPauseMillis, long timeoutNanos, int pieceBytes) {}
+  public record Options(
+      int groups, int maxPauseMillis, long timeoutNanos, int pieceBytes, boolean asksForItems) {}
 
   /** How a backup has ended. */
   public sealed interface Result {}
@@ -226,14 +227,20 @@ public final class Backup implements AutoCloseable {
                 old == null || old.endReason() != null
                     ? new ChangeFetcher(network, address, options.pieceBytes)
                     : old);
-    LongConsumer granted =
-        version -> {
+    Consumer<ByteBuffer> granted =
+        answer -> {
+          long version = answer.getLong(0);
           GroupSpool spool = new GroupSpool(storage);
           Capture capture = fetcher.begin(group, version, spool);
           captured.put(group, new Captured(fetcher, capture, version, spool));
-          enter(State.COPYING, group);
+          if (spool.takeItems(answer)) {
+            continuePass();
+          } else {
+            enter(State.COPYING, group);
+          }
         };
-    fetcher.request(group, readIndexes[group - 1], granted, sources::fail);
+    long[] fields = {group, readIndexes[group - 1], options.pieceBytes};
+    fetcher.request(Arrays.copyOf(fields, options.asksForItems ? 3 : 2), granted, sources::fail);
   }
 
   private void awaitSnapshot(long untilNanos, boolean wasReplaced) {

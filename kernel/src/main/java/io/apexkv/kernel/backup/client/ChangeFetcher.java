@@ -7,9 +7,9 @@ import io.apexkv.kernel.backup.client.BackupNetwork.Response;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /** Drains one node's change stream on a connection of its own, while the snapshots are copied. */
 final class ChangeFetcher {
@@ -39,20 +39,20 @@ final class ChangeFetcher {
     return endReason;
   }
 
-  /** Asks the node to capture a group. {@code granted} must {@link #begin} with its version. */
-  void request(int group, long minVersion, LongConsumer granted, Consumer<String> failed) {
+  /** Sends CAPTURE_CHANGES. {@code granted} must {@link #begin} with the answer's version. */
+  void request(long[] fields, Consumer<ByteBuffer> granted, Consumer<String> failed) {
     Consumer<Response> then =
         response -> {
           if (response.code() < 0) {
             end(response.problemAt(address));
           }
           if (endReason == null && response.code() == ClientAnswer.INDEX) {
-            granted.accept(response.payload().getLong());
+            granted.accept(response.payload());
           } else {
             failed.accept(Objects.requireNonNullElse(endReason, response.message()));
           }
         };
-    node.ask(ClientCommand.CAPTURE_CHANGES, then, group, minVersion);
+    node.ask(ClientCommand.CAPTURE_CHANGES, then, fields);
   }
 
   Capture begin(int group, long version, ChangeStreamReader.Listener listener) {

@@ -4,6 +4,7 @@ import io.apexkv.kernel.backup.ChangeStreamReader;
 import io.apexkv.kernel.backup.LeaderPosition;
 import io.apexkv.kernel.backup.client.BackupStorage.SeenKeys;
 import io.apexkv.kernel.backup.client.BackupStorage.Spool;
+import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -44,6 +45,17 @@ public final class GroupSpool implements ChangeStreamReader.Listener, AutoClosea
   public void endSnapshot(SnapshotHeader header) {
     sessionBytes = header.sessionBytes();
     snapshotVersion = header.index();
+  }
+
+  /** Takes the snapshot from the answer to CAPTURE_CHANGES; false if it has no intact one. */
+  boolean takeItems(ByteBuffer answer) {
+    int end = answer.limit() - Integer.BYTES;
+    if (end < Long.BYTES || answer.getInt(end) != new Crc().begin().add(answer, 0, end).value()) {
+      return false;
+    }
+    snapshotVersion = answer.getLong(0);
+    snapshot.add(answer.slice(Long.BYTES, end - Long.BYTES));
+    return true;
   }
 
   long snapshotVersion() {

@@ -16,7 +16,6 @@ import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.backup.client.Backup;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
@@ -198,12 +197,7 @@ public final class BackupCommand extends ClusterCommand {
       }
       Backup.Saved groups =
           new BackupRun(sources, writer, progress)
-              .run(
-                  began,
-                  keyspaces.keyspaces().size(),
-                  users.capacity(),
-                  RestoredPolicy.savedOf(known),
-                  maxPauseMillis);
+              .run(began, keyspaces.keyspaces().size(), users.capacity(), known, maxPauseMillis);
       keyspaces.run(writer, began);
       if (users.hasRemaining()) {
         writer.addUsers(users);

@@ -9,8 +9,10 @@ import io.apexkv.console.text.ProgressLine;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.backup.client.Backup;
 import io.apexkv.kernel.backup.client.BackupStorage;
-import io.apexkv.kernel.map.ClusterMap.Policy;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.replica.RestoredPolicy;
 import io.apexkv.kernel.store.io.Sectors;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.server.backup.BackupHeader;
 import io.apexkv.server.backup.BackupWriter;
@@ -40,7 +42,7 @@ final class BackupRun {
    *
    * @param maxPauseMillis 0 to save each group at its own moment
    */
-  Backup.Saved run(Instant began, int keyspaces, int usersBytes, Policy policy, int maxPauseMillis)
+  Backup.Saved run(Instant began, int keyspaces, int usersBytes, ClusterMap map, int maxPauseMillis)
       throws IOException {
     ClusterDescription cluster = sources.retry("reach the cluster", sources::describe);
     int groups = cluster.placement().partitions();
@@ -50,9 +52,16 @@ final class BackupRun {
           "Run the version of ApexKV that the nodes run.");
     }
     ClusterId id = new ClusterId(cluster.clusterHigh(), cluster.clusterLow());
-    writer.begin(new BackupHeader(id, began, groups, keyspaces, usersBytes, policy));
+    writer.begin(
+        new BackupHeader(id, began, groups, keyspaces, usersBytes, RestoredPolicy.savedOf(map)));
     long timeoutNanos = sources.timeout.toNanos();
-    var options = new Backup.Options(groups, maxPauseMillis, timeoutNanos, PIECE_BYTES);
+    var options =
+        new Backup.Options(
+            groups,
+            maxPauseMillis,
+            timeoutNanos,
+            PIECE_BYTES,
+            map.allows(FeatureGate.SMALL_GROUPS));
     return switch (run(options, new FileBackupStorage(writer, began))) {
       case Backup.Saved saved -> saved;
       case Backup.Failed(String problem, String remedy, String lastReason) -> {

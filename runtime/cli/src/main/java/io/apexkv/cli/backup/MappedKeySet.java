@@ -17,6 +17,8 @@ import java.security.SecureRandom;
  * stores two keyed 64-bit hashes per key: with 2^40 keys, the collision probability is 2^-48.
  */
 public final class MappedKeySet implements BackupStorage.SeenKeys {
+  private static final int MAX_UNMAPPED_BYTES = 1 << 20;
+
   private final KeyHash first;
   private final KeyHash second;
   private final Arena arena = Arena.ofConfined();
@@ -29,7 +31,11 @@ public final class MappedKeySet implements BackupStorage.SeenKeys {
     first = SipHash.of(random.nextLong());
     second = SipHash.of(random.nextLong());
     slots = keys + keys / 2 + 1;
-    table = FileWrites.mapTemporary(directory, slots * 2 * Long.BYTES, arena);
+    long bytes = slots * 2 * Long.BYTES;
+    table =
+        bytes <= MAX_UNMAPPED_BYTES
+            ? arena.allocate(bytes, Long.BYTES)
+            : FileWrites.mapTemporary(directory, bytes, arena);
   }
 
   @Override

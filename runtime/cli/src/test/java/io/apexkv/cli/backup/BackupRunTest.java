@@ -1,21 +1,26 @@
 package io.apexkv.cli.backup;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.local.Ports;
+import io.apexkv.client.ApexClient;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.Screen;
 import io.apexkv.kernel.backup.WritePause;
 import io.apexkv.kernel.backup.client.Backup;
-import io.apexkv.kernel.replica.RestoredPolicy;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.server.backup.BackupWriter;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +57,22 @@ class BackupRunTest {
         .said("\"pointInTime\":true");
   }
 
+  @Test
+  void onlyALargePartitionWritesASnapshot() throws Exception {
+    ApexRun.on(directory.resolve("up"), "up --groups 4 --memory 128m --ports " + port).ended(0);
+    try (ApexClient client = ApexClient.builder(addresses.getFirst()).timeout(LONG).build()) {
+      IntStream.range(0, 20).forEach(i -> client.put("key" + i, "v"));
+      client.put("large", "v".repeat(1 << 20));
+    }
+    ApexRun.on(directory.resolve("up"), "backup " + directory.resolve("file"))
+        .ended(0)
+        .said("21 keys in 4 groups");
+    try (Stream<Path> files = Files.walk(directory.resolve("up"))) {
+      assertEquals(
+          1, files.filter(file -> file.getFileName().toString().startsWith("snapshot-")).count());
+    }
+  }
+
   private Backup.Saved save(String name, int pauseMillis) throws IOException {
     Screen screen =
         Screen.of(new CommandLine(CommandLine.Model.CommandSpec.create()).getCommandSpec());
@@ -60,7 +81,7 @@ class BackupRunTest {
         ProgressLine progress = new ProgressLine(screen)) {
       Backup.Saved saved =
           new BackupRun(sources, writer, progress)
-              .run(Instant.now(), 0, 0, RestoredPolicy.DEFAULT, pauseMillis);
+              .run(Instant.now(), 0, 0, ClusterMap.UNKNOWN, pauseMillis);
       writer.commit();
       return saved;
     }

@@ -80,9 +80,11 @@ final class SimulatedBackup implements BackupStorage {
     groups.clear();
     beganNanos = world.nowNanos();
     int groupCount = world.plan().cluster().groups();
-    int pieceBytes = Sectors.payloadCapacity((2 + (int) prng.below(7)) * BLOCK);
+    int blocks = 2 + (int) prng.below(7);
+    int pieceBytes = Sectors.payloadCapacity(blocks * BLOCK);
     mayDouble = !prng.chance(1, 2);
-    var options = new Backup.Options(groupCount, maxPauseMillis, timeoutNanos, pieceBytes);
+    var options =
+        new Backup.Options(groupCount, maxPauseMillis, timeoutNanos, pieceBytes, blocks % 2 == 1);
     var _ = new Backup(network, this, options, result -> ended(result, maxPauseMillis > 0));
   }
 
