@@ -87,6 +87,7 @@ class ScenarioTeethTest {
         told("write-without-majority-is-unknown", ofMutant(37), "was told failed"),
         told("leader-in-the-minority", ofMutant(101), "client b was told ok"),
         told("two-of-five-cut-off", MAJORITY_IS_TWO_THIRDS, "client a was told"),
+        told("large-write-crosses-slow-links", ofMutant(890), "client a was told"),
         told("partial-partition", PRE_VOTES_AGAINST_A_LEADER, "leads"),
         told("isolated-node-comes-back", CAMPAIGNS_WITHOUT_ASKING, "node 3 is candidate"),
         told("leader-that-hears-nobody", LEADS_WITHOUT_A_MAJORITY, "never reported quorum-lost"),
