@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -56,7 +55,6 @@ public final class EtcdEndpoint implements AutoCloseable {
   private final @Nullable EndpointTls tls;
 
   private final List<ClientPort> ports = new ArrayList<>();
-  private final Semaphore bodyBytes;
   private @Nullable ClientPort gateway;
 
   // Null until the endpoint serves.
@@ -109,8 +107,6 @@ public final class EtcdEndpoint implements AutoCloseable {
     threads =
         new MultiThreadIoEventLoopGroup(
             count, new DefaultThreadFactory("etcd", true), NioIoHandler.newFactory());
-
-    bodyBytes = new Semaphore(Math.clamp(settings.memoryBytes() / 2, 0, Integer.MAX_VALUE));
   }
 
   void serve(ClusterLink link, LocalMember local) {
@@ -133,7 +129,9 @@ public final class EtcdEndpoint implements AutoCloseable {
 
   private ClientPort listen(Listener listener, @Nullable List<String> gatewayUrls) {
     try {
-      Gateway json = new Gateway(() -> services, isLive, gatewayUrls, bodyBytes, listener.policy());
+      Gateway json =
+          new Gateway(
+              () -> services, isLive, gatewayUrls, settings.memoryBytes() / 2, listener.policy());
       ports.add(
           new ClientPort(
               listener.address(), listener.tls(), json, threads, 2 * settings.memoryBytes()));

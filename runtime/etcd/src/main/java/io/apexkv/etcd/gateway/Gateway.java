@@ -47,8 +47,8 @@ public final class Gateway {
   /** The member list's URLs on a separate gateway port; null on the client port. */
   final @Nullable List<String> urls;
 
-  /** A permit for each byte of partially received request bodies. */
-  final Semaphore bodyBytes;
+  /** For partially received request bodies. */
+  final ReceiveBudget bodies;
 
   /** A channel holds a permit while it has a call, so that a stop can wait for all. */
   final Semaphore calls = new Semaphore(MAX_CHANNELS);
@@ -66,13 +66,13 @@ public final class Gateway {
       Supplier<@Nullable EtcdServices> services,
       BooleanSupplier isLive,
       @Nullable List<String> urls,
-      Semaphore bodyBytes,
+      long maxBodyBytes,
       PortPolicy policy) {
     this.policy = policy;
     this.services = services;
     this.isLive = isLive;
     this.urls = urls;
-    this.bodyBytes = bodyBytes;
+    bodies = new ReceiveBudget(maxBodyBytes, GatewayConnection::evict);
   }
 
   /** Whether the endpoint still waits for its first leader, and answers only probes. */

@@ -34,6 +34,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
    */
   private static final int UNCOUNTED_BYTES = 1024;
 
+  /** The longest silence within a body. */
   private static final int BODY_TIMEOUT_SECONDS = 30;
 
   private final Gateway gateway;
@@ -46,7 +47,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   // The state of the partially received request.
   private ByteArrayOutputStream body = new ByteArrayOutputStream();
-  private int countedBytes;
+  private boolean isCharged;
   private @Nullable Status refusal;
   private @Nullable Future<?> deadline;
 
@@ -76,7 +77,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
       pending.disableKeepAlive();
       pending.fail(GatewayErrors.own(Status.INVALID_ARGUMENT, "expected HTTP/1.1 or HTTP/2"));
     } else if (part instanceof HttpContent content) {
-      add(content.content());
+      awaitBody(context.channel());
+      add(context.channel(), content.content());
       if (content instanceof LastHttpContent
           && gateway.isStarting()
           && !GatewayRoutes.isProbe(pending.request.uri())) {
@@ -94,6 +96,13 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     answer = new GatewayResponse(channel, request);
+    awaitBody(channel);
+  }
+
+  private void awaitBody(Channel channel) {
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
     deadline =
         channel
             .eventLoop()
@@ -103,19 +112,31 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   /**
    * A refused body is read to its end, because a caller that still writes would miss the answer.
    */
-  private void add(ByteBuf piece) {
-    if (refusal != null) {
-      return;
-    }
-    int bytes = body.size() + piece.readableBytes();
-    int more = Math.max(0, bytes - UNCOUNTED_BYTES) - countedBytes;
-    if (bytes <= MAX_BODY_BYTES && gateway.bodyBytes.tryAcquire(more)) {
-      countedBytes += more;
-      body.writeBytes(ByteBufUtil.getBytes(piece));
-    } else {
-      refusal = bytes > MAX_BODY_BYTES ? GatewayErrors.TOO_LARGE : GatewayErrors.TOO_MANY_REQUESTS;
+  private void add(Channel channel, ByteBuf piece) {
+    if (body.size() + piece.readableBytes() > MAX_BODY_BYTES) {
+      refusal = GatewayErrors.TOO_LARGE;
       dropBody();
+    } else if (refusal == null) {
+      body.writeBytes(ByteBufUtil.getBytes(piece));
+      if (body.size() > UNCOUNTED_BYTES) {
+        isCharged = true;
+        gateway.bodies.charge(channel, body.size());
+      }
     }
+  }
+
+  /** Drops the incomplete body of a channel, and refuses its request. Thread-safe. */
+  static void evict(Channel channel) {
+    GatewayConnection connection = channel.pipeline().get(GatewayConnection.class);
+    channel
+        .eventLoop()
+        .execute(
+            () -> {
+              if (connection != null && connection.isCharged) {
+                connection.refusal = GatewayErrors.TOO_MANY_REQUESTS;
+                connection.dropBody();
+              }
+            });
   }
 
   private void serve(GatewayResponse pending) {
@@ -160,8 +181,10 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void dropBody() {
-    gateway.bodyBytes.release(countedBytes);
-    countedBytes = 0;
+    if (isCharged && answer != null) {
+      isCharged = false;
+      gateway.bodies.charge(answer.channel, 0);
+    }
     body = new ByteArrayOutputStream();
   }
 

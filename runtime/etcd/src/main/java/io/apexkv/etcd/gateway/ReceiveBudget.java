@@ -1,12 +1,13 @@
 package io.apexkv.etcd.gateway;
 
 import io.netty.channel.Channel;
-import io.netty.util.AttributeKey;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +23,7 @@ public final class ReceiveBudget {
   public static final int UNCOUNTED_BYTES = 8 << 10;
 
   /** Data may arrive until an eviction takes effect. Charging it would evict the next channel. */
-  private static final AttributeKey<Boolean> EVICTED = AttributeKey.valueOf("apexkv.evicted");
+  private final Set<Channel> evicting = new HashSet<>();
 
   private final long maxBytes;
   private final Consumer<Channel> evict;
@@ -38,7 +39,7 @@ public final class ReceiveBudget {
   public void charge(Channel channel, long bytes) {
     List<Channel> evicted = new ArrayList<>();
     synchronized (this) {
-      if (channel.hasAttr(EVICTED) && channel.attr(EVICTED).compareAndSet(true, bytes > 0)) {
+      if (bytes > 0 ? evicting.contains(channel) : evicting.remove(channel)) {
         return;
       }
       Long before = charges.remove(channel);
@@ -49,7 +50,7 @@ public final class ReceiveBudget {
       while (usedBytes > maxBytes) {
         Map.Entry<Channel, Long> oldest = charges.pollFirstEntry();
         usedBytes -= oldest.getValue();
-        oldest.getKey().attr(EVICTED).set(true);
+        evicting.add(oldest.getKey());
         evicted.add(oldest.getKey());
       }
     }

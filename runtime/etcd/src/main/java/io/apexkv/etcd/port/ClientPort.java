@@ -181,7 +181,10 @@ public final class ClientPort {
       }
       connection
           .pipeline()
-          .addLast(new ReadTimeoutHandler(FIRST_BYTES_TIMEOUT_SECONDS), new VersionDetector());
+          .addLast(
+              new FlushRetry(),
+              new ReadTimeoutHandler(FIRST_BYTES_TIMEOUT_SECONDS),
+              new VersionDetector());
     }
   }
 

@@ -79,6 +79,7 @@ final class GrpcStream<Q extends Message, R extends Message> extends ChannelInbo
     this.method = method;
     wantsRequest = method.getType().clientSendsOneMessage();
     if (!method.getType().serverSendsOneMessage()) {
+      stream.config().setWriteBufferWaterMark(Http2Pipeline.STREAM_BUFFER);
       stream.pipeline().addLast(new SliceWriter());
     }
     inbound = port.gateway.services().start(method, caller, this);

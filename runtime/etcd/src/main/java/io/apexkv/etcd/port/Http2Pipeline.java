@@ -38,11 +38,11 @@ final class Http2Pipeline {
   /** A silent client is pinged after this time, and disconnected after twice this time. */
   private static final int PING_SECONDS = 60;
 
+  private static final int STALL_SECONDS = 3;
   private static final int MAX_MERGED_FLUSHES = 256;
 
   /** The buffered response bytes at which a stream becomes writable, and stops being writable. */
-  private static final WriteBufferWaterMark STREAM_BUFFER =
-      new WriteBufferWaterMark(256 << 10, 512 << 10);
+  static final WriteBufferWaterMark STREAM_BUFFER = new WriteBufferWaterMark(256 << 10, 512 << 10);
 
   private Http2Pipeline() {}
 
@@ -63,7 +63,7 @@ final class Http2Pipeline {
   /** Whether a stream only waits for its turn on a slow connection. Call it on the event loop. */
   static boolean awaitsTurn(Channel connection, int streamId) {
     Http2FrameCodec codec = connection.pipeline().get(Http2FrameCodec.class);
-    if (codec == null || !WriteCoalescer.isDraining(connection)) {
+    if (codec == null || !WriteCoalescer.isDraining(connection, STALL_SECONDS)) {
       return false;
     }
     var stream = codec.connection().stream(streamId);
@@ -111,7 +111,6 @@ final class Http2Pipeline {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
       Channel stream = context.channel();
-      stream.config().setWriteBufferWaterMark(STREAM_BUFFER);
       if (port.gateway.policy().hasGrpc()
           && frame instanceof Http2HeadersFrame first
           && GrpcWire.isGrpc(first.headers())) {
@@ -156,9 +155,11 @@ final class Http2Pipeline {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (event instanceof IdleStateEvent idle) {
-        var _ =
-            idle.isFirst() ? context.writeAndFlush(new DefaultHttp2PingFrame(0)) : context.close();
+      if (event instanceof IdleStateEvent idle && idle.isFirst()) {
+        var _ = context.writeAndFlush(new DefaultHttp2PingFrame(0));
+      } else if (event instanceof IdleStateEvent
+          && !WriteCoalescer.isDraining(context.channel(), 2 * PING_SECONDS)) {
+        var _ = context.close(); // else the ping may still be behind a long response
       }
     }
 

@@ -17,17 +17,17 @@ import java.util.concurrent.TimeUnit;
 final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
   private static final int MAX_COPIED_BYTES = 1 << 10;
   private static final int BUFFER_BYTES = 16 << 10;
-  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private @Nullable ByteBuf pending;
   private List<ChannelPromise> promises = new ArrayList<>();
-  private long largeWriteNanos = -STALL_NANOS; // the ticker starts at 0
+  private long largeWriteNanos = Long.MIN_VALUE / 2; // the ticker starts at 0
 
-  /** Whether the client reads: the codec writes large frames only to a writable connection. */
-  static boolean isDraining(Channel connection) {
+  /** Whether the socket has lately taken a large frame, which shows that the client reads. */
+  static boolean isDraining(Channel connection, int seconds) {
     WriteCoalescer writer = connection.pipeline().get(WriteCoalescer.class);
     return writer != null
-        && connection.eventLoop().ticker().nanoTime() - writer.largeWriteNanos < STALL_NANOS;
+        && connection.eventLoop().ticker().nanoTime() - writer.largeWriteNanos
+            < TimeUnit.SECONDS.toNanos(seconds);
   }
 
   @Override
@@ -41,9 +41,10 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
         writePending(context);
       }
     } else {
-      largeWriteNanos = context.executor().ticker().nanoTime();
       writePending(context);
-      var _ = context.write(message, promise);
+      context
+          .write(message, promise.unvoid())
+          .addListener(_ -> largeWriteNanos = context.executor().ticker().nanoTime());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.apexkv.etcd.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.etcd.service.EtcdCaller;
@@ -10,7 +11,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class Http1HeaderMeterTest {
 
   private final ReceiveBudget budget = new ReceiveBudget(300_000, ConnectionErrors::abort);
   private final Gateway gateway =
-      new Gateway(() -> null, () -> true, null, new Semaphore(1 << 20), PortPolicy.API);
+      new Gateway(() -> null, () -> true, null, 1 << 20, PortPolicy.API);
 
   private EmbeddedChannel receive(String text) {
     Http1HeaderMeter meter = new Http1HeaderMeter(budget);
@@ -48,6 +49,20 @@ class Http1HeaderMeterTest {
           channels.stream().map(EmbeddedChannel::isOpen).toList());
     }
     assertTrue(small.isOpen());
+  }
+
+  @Test
+  void aBodyMayTakeAnyTimeWhileItsBytesArrive() {
+    EmbeddedChannel channel = receive(START + "Content-Length: 9999\r\n\r\n");
+    for (int i = 0; i < 5; i++) {
+      channel.advanceTimeBy(20, TimeUnit.SECONDS);
+      channel.runPendingTasks();
+      assertTrue(channel.isOpen());
+      channel.writeInbound(Unpooled.buffer().writeZero(10));
+    }
+    channel.advanceTimeBy(30, TimeUnit.SECONDS);
+    channel.runPendingTasks();
+    assertFalse(channel.isOpen());
   }
 
   @Test

@@ -48,6 +48,8 @@ class WriteCoalescerTest {
     assertFalse(Http2Pipeline.awaitsTurn(channel, stream.id()));
 
     var _ = write("x".repeat(2000));
+    assertFalse(Http2Pipeline.awaitsTurn(channel, stream.id()), "the socket has not taken it");
+    channel.flush();
     assertTrue(Http2Pipeline.awaitsTurn(channel, stream.id()));
     codec.encoder().flowController().initialWindowSize(0);
     assertFalse(Http2Pipeline.awaitsTurn(channel, stream.id()));
