@@ -22,6 +22,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ErrorCause;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
 import io.apexkv.kernel.wire.RevisionRequest;
@@ -88,8 +89,14 @@ public final class RevisionRequests implements CommandHandler {
 
   private void read(Request request, ByteBuffer frame, int offset, int length) {
     int bytes = length - PAYLOAD;
-    if (!answers.refuses(
-        request, parsed.parse(request.command, frame, offset + PAYLOAD, bytes, maxValueBytes))) {
+    String problem = parsed.parse(request.command, frame, offset + PAYLOAD, bytes, maxValueBytes);
+    // Callers read the values instead. They list keys only after sizes, so at a sufficient level.
+    if (problem == null
+        && parsed.clause().has(RevisionClause.SIZES)
+        && !maps.allows(FeatureGate.RANGE_SIZES)) {
+      problem = FeatureGate.RANGE_SIZES.refusal();
+    }
+    if (!answers.refuses(request, problem)) {
       addRead(request, frame, offset, length);
     }
   }

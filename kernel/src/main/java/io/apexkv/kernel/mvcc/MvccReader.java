@@ -33,6 +33,7 @@ public final class MvccReader {
   private final TxnPlanner transaction;
   private final BooleanSupplier isApplying;
   private boolean hasBegun;
+  private boolean hasAllRows;
   private int status;
 
   /** The GC revision when the read began. */
@@ -44,7 +45,7 @@ public final class MvccReader {
     metadata = new KeyspaceMetadata(engine);
     cursor = new KeyspaceCursor(engine, knobs);
     reader = new PointReader(engine);
-    page = new ResponsePage(metadata, reader, pageBytes, knobs);
+    page = new ResponsePage(metadata, engine, pageBytes, knobs);
     context = new ReadContext(cursor, reader, page);
     range =
         new RangeRead(
@@ -70,10 +71,11 @@ public final class MvccReader {
       }
       begin(nowMillis);
     }
-    if (status != RevisionAnswer.OK || fill()) {
+    hasAllRows = hasAllRows || status != RevisionAnswer.OK || fill();
+    if (hasAllRows && page.isComplete()) {
       return State.END;
     }
-    return reader.hasFailed() || cursor.hasFailed() ? State.FAILED : State.WAIT;
+    return reader.hasFailed() || cursor.hasFailed() || page.hasFailed() ? State.FAILED : State.WAIT;
   }
 
   /** After WAIT: whether the read can continue at once, because it has only yielded. */
@@ -153,6 +155,7 @@ public final class MvccReader {
 
   private void begin(long nowMillis) {
     hasBegun = true;
+    hasAllRows = false;
     clear();
     if (clause.kind() == RevisionClause.LIST) {
       list();

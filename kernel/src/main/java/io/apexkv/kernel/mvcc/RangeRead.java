@@ -14,6 +14,9 @@ import java.util.function.Consumer;
  */
 final class RangeRead {
 
+  /** How much of a list of keys is prefetched. */
+  private static final int LIST_AHEAD_BYTES = 4 << 10;
+
   private final KeyspaceMetadata metadata;
   private final KeyspaceCursor cursor;
   private final PointReader reader;
@@ -31,7 +34,10 @@ final class RangeRead {
 
   private boolean isFull;
   private long count;
-  private long prefetchedRows;
+
+  // Offsets in a list of keys: the next key to read, and the next to prefetch.
+  private int listedAt;
+  private int prefetchedAt;
 
   RangeRead(
       KeyspaceMetadata metadata,
@@ -52,7 +58,8 @@ final class RangeRead {
   int begin(RevisionClause range) {
     bound.set(range.number() == 0 ? metadata.revision : range.number(), range.position());
     chain.close();
-    prefetchedRows = 0;
+    listedAt = 0;
+    prefetchedAt = 0;
     isFull = false;
     count = 0;
     if (!range.isOneKey()) {
@@ -66,13 +73,38 @@ final class RangeRead {
 
   /** Whether the page is done. */
   boolean resume(RevisionClause range) {
-    boolean isDone = range.isOneKey() ? readOne(range) : readAll(range);
+    boolean isDone =
+        range.has(RevisionClause.LISTED)
+            ? readListed(range)
+            : range.isOneKey() ? readOne(range, range.key()) : readAll(range);
     page.setNumbers(count, 0);
     return isDone;
   }
 
-  private boolean readOne(RevisionClause range) {
-    return chain.openKey(range.key()) && chain.seekBefore(bound) && take(range, range.key());
+  private boolean readOne(RevisionClause range, ByteRange key) {
+    return chain.openKey(key) && chain.seekBefore(bound) && take(range, key);
+  }
+
+  private boolean readListed(RevisionClause range) {
+    while (!isFull && range.listedKey(listedAt, walked)) {
+      if (!chain.isOpen() && !page.mayVisit()) {
+        return endBefore(walked);
+      }
+      if (!readOne(range, walked)) {
+        prefetchedAt = Math.max(prefetchedAt, listedAt);
+        while (!chain.isOpen()
+            && prefetchedAt < listedAt + LIST_AHEAD_BYTES
+            && range.listedKey(prefetchedAt, walked)) {
+          reader.readAhead(item.head(metadata.id, walked));
+          prefetchedAt += Integer.BYTES + walked.length();
+        }
+        return false;
+      }
+      page.visit();
+      chain.close();
+      listedAt += Integer.BYTES + walked.length();
+    }
+    return true;
   }
 
   private boolean readAll(RevisionClause range) {
@@ -105,7 +137,7 @@ final class RangeRead {
         visitHead(range);
       }
       if (!chain.seekBefore(bound) || !take(range, key)) {
-        cursor.lookAhead(head -> readAhead(head, range));
+        cursor.lookAhead(this::readAhead);
         return false;
       }
       chain.close();
@@ -138,10 +170,15 @@ final class RangeRead {
   private boolean take(RevisionClause range, ByteRange key) {
     boolean withValue = range.has(RevisionClause.DETAILS);
     if (version.isLive() && count < range.amount()) {
-      if (!page.fits(key.length() + (withValue ? version.valueBytes : 0))) {
+      boolean withSize = range.has(RevisionClause.SIZES);
+      int bytes = withSize ? Integer.BYTES : withValue ? version.valueBytes : 0;
+      if (!page.fits(key.length() + bytes)) {
         return endBefore(key);
       }
-      if (!page.add(RevisionRow.VERSION, version, key, withValue)) {
+      if (withSize) {
+        int at = page.addRow(RevisionRow.SIZE, version, key, bytes);
+        page.payload().putInt(at, version.valueBytes);
+      } else if (!page.add(RevisionRow.VERSION, version, key, withValue)) {
         return false;
       }
     }
@@ -163,10 +200,8 @@ final class RangeRead {
     }
   }
 
-  private void readAhead(ValueRef head, RevisionClause range) {
+  private void readAhead(ValueRef head) {
     later.read(head);
-    prefetchedRows = Math.max(prefetchedRows, count) + (later.isLive() ? 1 : 0);
-    chain.readAhead(
-        later, bound, range.has(RevisionClause.DETAILS) && prefetchedRows <= range.amount());
+    chain.readAhead(later, bound, /* needsValue= */ false);
   }
 }

@@ -2,6 +2,9 @@ package io.apexkv.kernel.mvcc;
 
 import io.apexkv.kernel.Knob;
 import io.apexkv.kernel.Knobs;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.GrowingBuffer;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ByteRange;
@@ -15,27 +18,31 @@ final class ResponsePage {
   /** A visit takes about as long as to apply an entry of this size. */
   private static final int VISIT_BYTES = 128;
 
+  /** Values lie in revision order, so each may need a disk read. Batches make those cheap. */
+  private static final int MAX_PENDING_PARTS = 256;
+
   private final Knobs knobs;
   private final KeyspaceMetadata metadata;
-  private final PointReader reader;
+  private final Engine engine;
   private final int maxBytes;
   private final GrowingBuffer bytes;
   private final MvccKey key = new MvccKey();
-  private final ByteRange piece = new ByteRange();
+  private final ValueRef item = new ValueRef();
   private int visits;
 
   /** The visits before the current budget. */
   private int earlierVisits;
 
-  /** What the value of the last row still lacks, and its next part. */
-  private int missingBytes;
+  /** Identifies the page, so that the late parts of an earlier page are ignored. */
+  private int pageId;
 
-  private int part;
+  private int pendingParts;
+  private boolean hasFailed;
 
-  ResponsePage(KeyspaceMetadata metadata, PointReader reader, int maxBytes, Knobs knobs) {
+  ResponsePage(KeyspaceMetadata metadata, Engine engine, int maxBytes, Knobs knobs) {
     this.knobs = knobs;
     this.metadata = metadata;
-    this.reader = reader;
+    this.engine = engine;
     this.maxBytes = maxBytes;
     bytes = new GrowingBuffer(2 * maxBytes);
   }
@@ -45,7 +52,9 @@ final class ResponsePage {
     bytes.extend(RevisionAnswer.ROWS_AT);
     visits = 0;
     earlierVisits = 0;
-    missingBytes = 0;
+    pageId++;
+    pendingParts = 0;
+    hasFailed = false;
     setNumbers(0, 0);
   }
 
@@ -105,18 +114,21 @@ final class ResponsePage {
 
   /** Whether a row with this much key and value fits. The first row always fits. */
   boolean fits(int moreBytes) {
-    boolean fits =
-        isEmpty()
-            || isInsideRow()
-            || bytes.length() + RevisionRow.FIXED_BYTES + moreBytes <= maxBytes;
+    boolean fits = isEmpty() || bytes.length() + RevisionRow.FIXED_BYTES + moreBytes <= maxBytes;
     if (!fits) {
       knobs.reached(Knob.MVCC_PAGE_BYTES);
     }
     return fits;
   }
 
-  boolean isInsideRow() {
-    return missingBytes > 0;
+  /** Whether all values have arrived. */
+  boolean isComplete() {
+    return pendingParts == 0 && !hasFailed;
+  }
+
+  /** Whether a value is corrupt or absent. */
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   /** Adds a row without a value. */
@@ -132,7 +144,7 @@ final class ResponsePage {
         .putLong(fourth);
     bytes.addInt(text.length());
     bytes.add(text.buffer(), text.offset(), text.length());
-    bytes.addInt(missingBytes);
+    bytes.addInt(0);
   }
 
   /** Adds a row that has only a key. */
@@ -140,24 +152,65 @@ final class ResponsePage {
     add(kind, 0, 0, 0, 0, text);
   }
 
-  /** A step that adds the row of a version. */
+  /** Adds the row of a version, with space for a value. Returns the offset of that space. */
+  int addRow(int kind, VersionHeader version, ByteRange text, int valueBytes) {
+    add(kind, version.id.revision, version.created, version.writes, version.lease, text);
+    bytes.buffer().putInt(bytes.length() - Integer.BYTES, valueBytes);
+    return bytes.extend(valueBytes);
+  }
+
+  /** A step that adds the row of a version. A value on disk arrives later. */
   boolean add(int kind, VersionHeader version, ByteRange text, boolean withValue) {
-    if (!isInsideRow()) {
-      missingBytes = withValue ? version.valueBytes : 0;
-      part = 0;
-      add(kind, version.id.revision, version.created, version.writes, version.lease, text);
+    if (pendingParts >= MAX_PENDING_PARTS) {
+      return false;
     }
-    while (isInsideRow() && reader.fetch(key.part(metadata.id, version, part))) {
-      ValueRef item = reader.item();
-      if (item == null) {
-        reader.fail();
+    int at = addRow(kind, version, text, withValue ? version.valueBytes : 0);
+    int skip = version.isInline ? VersionHeader.BYTES + text.length() : 0;
+    for (int part = 0; at < bytes.length(); part++, at += metadata.partBytes) {
+      int length = Math.min(metadata.partBytes, bytes.length() - at);
+      long hash = key.part(metadata.id, version, part).hash(engine);
+      if (engine.mayWait(hash, key.buffer(), 0, key.length())) {
+        pendingParts++;
+        engine.read(
+            key.buffer(), 0, key.length(), Long.MIN_VALUE, new Part(skip, at, length), pageId);
       } else {
-        version.partIn(item, piece);
-        bytes.add(piece.buffer(), piece.offset(), piece.length());
-        missingBytes -= piece.length();
-        part++;
+        copy(engine.get(hash, key.buffer(), 0, key.length(), item) ? item : null, skip, at, length);
       }
     }
-    return !isInsideRow();
+    return true;
+  }
+
+  private void copy(@Nullable ValueRef part, int skip, int at, int length) {
+    if (part == null || part.length() != skip + length) {
+      hasFailed = true;
+    } else {
+      Bytes.copy(part.buffer(), part.offset() + skip, bytes.buffer(), at, length);
+    }
+  }
+
+  /** Copies a part of a value from its disk block into the page. */
+  private final class Part implements Engine.ReadCallback {
+    private final int skip;
+    private final int at;
+    private final int length;
+
+    Part(int skip, int at, int length) {
+      this.skip = skip;
+      this.at = at;
+      this.length = length;
+    }
+
+    @Override
+    public void found(int cookie, @Nullable ValueRef part) {
+      if (cookie == pageId) {
+        pendingParts--;
+        copy(part, skip, at, length);
+      }
+    }
+
+    @Override
+    public void failed(int cookie) {
+      found(cookie, null);
+    }
   }
 }

@@ -134,12 +134,10 @@ final class WatchRead {
     if (hasPrevious || !needsPrevious(wanted)) {
       return true;
     }
-    if (!page.isInsideRow()) {
-      if (!reader.fetch(item.change(metadata.id, change.previous))) {
-        return false;
-      }
-      previous.read(reader.item());
+    if (!reader.fetch(item.change(metadata.id, change.previous))) {
+      return false;
     }
+    previous.read(reader.item());
     hasPrevious = !previous.isLive() || add(RevisionRow.PREVIOUS, previous);
     return hasPrevious;
   }
@@ -152,17 +150,8 @@ final class WatchRead {
 
   private void readAhead(ValueRef later, RevisionClause wanted) {
     change.read(later);
-    if (wanted.covers(VersionHeader.keyOfChange(later, key))) {
-      if (change.hasSmallValue()) {
-        reader.readAhead(item.part(metadata.id, change, 0));
-      }
-      if (needsPrevious(wanted)) {
-        reader.readAhead(item.change(metadata.id, change.previous));
-        // The size of the previous value is unknown, so the last one serves as a guess.
-        if (previous.hasSmallValue() && !previous.isInline) {
-          reader.readAhead(item.value(metadata.id, change.previous, 0));
-        }
-      }
+    if (needsPrevious(wanted) && wanted.covers(VersionHeader.keyOfChange(later, key))) {
+      reader.readAhead(item.change(metadata.id, change.previous));
     }
   }
 }

@@ -14,6 +14,7 @@ public enum FeatureGate {
   SLICES(ClusterLevel.FIVE, "a write of over 64 clauses across partitions"),
   REUSED_ITEMS(ClusterLevel.FIVE, "a long transaction that extends values in place"),
   SPAN_READS(ClusterLevel.FIVE, "a read of a key range at one moment"),
+  RANGE_SIZES(ClusterLevel.FIVE, "a range read of the sizes of values"),
   SCAN_BY_ID(ClusterLevel.FIVE, "a scan of a quorum keyspace by its id"),
   PIPELINES(ClusterLevel.FIVE, "a receipt or reservation from another node"),
   HISTORY_AT_REPLICA(ClusterLevel.FIVE, "a linearizable read of a history keyspace at a follower");

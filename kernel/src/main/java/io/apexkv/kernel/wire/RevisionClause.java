@@ -100,6 +100,12 @@ public final class RevisionClause {
    */
   public static final int GUARDS_LEASES = 16;
 
+  /** Option of RANGE: {@link RevisionRow#SIZE} rows instead of values. */
+  public static final int SIZES = 32;
+
+  /** Option of RANGE: it reads only the keys that its body lists, in their order. */
+  public static final int LISTED = 64;
+
   /** The position after all changes of a revision. */
   public static final int WHOLE = Integer.MAX_VALUE;
 
@@ -197,6 +203,11 @@ public final class RevisionClause {
   /** A value, the steps of a transaction, or rows. */
   public ByteRange body() {
     return body;
+  }
+
+  /** Points at the {@link #LISTED} key at offset {@code doneBytes}; false if there is none. */
+  public boolean listedKey(int doneBytes, ByteRange listed) {
+    return listed.setString(body.buffer(), body.offset() + doneBytes, body.end());
   }
 
   public boolean compares() {

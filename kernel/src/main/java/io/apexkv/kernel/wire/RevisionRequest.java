@@ -50,6 +50,7 @@ public final class RevisionRequest {
   private final RevisionClause clause = new RevisionClause();
   private final RevisionClause step = new RevisionClause();
   private final RevisionRow row = new RevisionRow();
+  private final ByteRange listed = new ByteRange();
   private int keyspace;
   private int owner;
   private int maxMvccValueBytes;
@@ -137,11 +138,13 @@ public final class RevisionRequest {
   }
 
   /** A bound may be one byte longer than a key, so that it can be any key's immediate successor. */
-  private static @Nullable String problemOfFields(RevisionClause of, boolean isKnown) {
+  private @Nullable String problemOfFields(RevisionClause of, boolean isKnown) {
     int options =
         switch (of.kind()) {
           case RevisionClause.TRANSACT -> RevisionClause.HAS_TALLIES | RevisionClause.GUARDS_LEASES;
           case RevisionClause.RENEW, RevisionClause.REVOKE -> RevisionClause.GUARDS_LEASES;
+          case RevisionClause.RANGE ->
+              of.equals(clause) ? RevisionClause.SIZES | RevisionClause.LISTED : 0;
           default -> 0;
         };
     if (!isKnown || (of.options() & ~options) > ALL_OPTIONS) {
@@ -178,13 +181,28 @@ public final class RevisionRequest {
       case RevisionClause.OPEN -> unless(isLoadable(number), "a revision is 1 to 2^60");
       case RevisionClause.GRANT ->
           unless(amount > 0 && amount <= MAX_LEASE_MILLIS, "a lease lives 1 ms to 285 years");
-      case RevisionClause.RANGE -> unless(number >= 0, "a revision is 0 or more");
+      case RevisionClause.RANGE ->
+          number >= 0 ? problemOfList() : unless(false, "a revision is 0 or more");
       case RevisionClause.CHANGES ->
           unless(
               number > 0 && amount <= MAX_WAIT_MILLIS,
               "changes begin at revision 1 or later, and are awaited for at most 1000 ms");
       default -> null;
     };
+  }
+
+  /** A request is authorized by its range, so each listed key must be in it. */
+  private @Nullable String problemOfList() {
+    if (!clause.has(RevisionClause.LISTED)) {
+      return null;
+    }
+    int done = 0;
+    while (clause.listedKey(done, listed)
+        && listed.length() <= MAX_KEY_BYTES
+        && clause.covers(listed)) {
+      done += Integer.BYTES + listed.length();
+    }
+    return unless(done == clause.body().length(), "a RANGE lists only whole keys of its range");
   }
 
   private @Nullable String problemOfSteps() {

@@ -33,6 +33,9 @@ public final class RevisionRow {
    */
   public static final int TALLY = 7;
 
+  /** Like {@link #VERSION}, but its value is the u32 length of the version's value. */
+  public static final int SIZE = 8;
+
   /** Bytes of a row besides those of key and value. */
   public static final int FIXED_BYTES = 41;
 

@@ -136,6 +136,17 @@ final class MvccCostTest {
   }
 
   @Test
+  void aRangeReadsAllValuesOfItsPageInOneBatch() {
+    fill(0, BATCH, 3000, 0);
+    emptyCaches();
+
+    Cost cost = costOf(() -> assertEquals(BATCH, read(MiniHistory.range("0", "9", 0, 0)).number()));
+
+    assertTrue(cost.blockReads > BATCH / 2, cost.toString());
+    assertAtMost(cost.blockReads * READ_STEPS / 10, cost.steps);
+  }
+
+  @Test
   void aWatchOfOneKeySkipsTheChangesOfOthers() {
     fill(0, KEYS, 1, 0);
     fill(0, KEYS, 1, 0);

@@ -421,6 +421,32 @@ final class MvccModelTest {
     private void range(String from, String to, long revision) {
       List<Row> expected = List.copyOf(model.at(revision).subMap(from, to).values());
       rangePage(from, to, revision, 0, expected);
+      listedPage(from, to, revision, expected.reversed());
+    }
+
+    /** Reads the sizes of keys in another order. */
+    private void listedPage(String from, String to, long revision, List<Row> expected) {
+      List<Row> listed = expected.subList(0, Math.min(expected.size(), 50));
+      String[] keys = listed.stream().map(Row::key).toArray(String[]::new);
+      boolean withSizes = revision % 2 == 0;
+      readAt(
+          revision,
+          0,
+          MiniHistory.listed(
+              from, to, revision, withSizes ? RevisionClause.SIZES : RevisionClause.DETAILS, keys),
+          page -> {
+            List<Row> rows = page.rows();
+            boolean hasMore = !rows.isEmpty() && rows.getLast().kind() == RevisionRow.REST;
+            if (hasMore) {
+              assertEquals(keys[rows.size() - 1], rows.removeLast().key());
+            }
+            assertIterableEquals(
+                listed.stream()
+                    .limit(hasMore ? rows.size() : keys.length)
+                    .map(row -> withSizes ? row.sized() : row)
+                    .toList(),
+                rows);
+          });
     }
 
     private void rangePage(String from, String to, long revision, int options, List<Row> expected) {

@@ -24,6 +24,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.FeatureGate;
 import io.apexkv.kernel.wire.RevisionAnswer;
 import io.apexkv.kernel.wire.RevisionClause;
 import io.apexkv.kernel.wire.RevisionKeys;
@@ -73,6 +74,27 @@ final class HistoryKeyspaceTest {
               .mapToObj(i -> put("k" + i, i % 2 == 0 ? "v".repeat(200) : "", lease))
               .toArray(String[]::new));
     }
+  }
+
+  @Test
+  void aRangeListsOnlyKeysOfItsRange() {
+    history.write(put("a", "1", 0), put("b", "2", 0), put("secret", "3", 0));
+
+    var rows =
+        history.ok(MiniHistory.listed("a", "c", 0, RevisionClause.DETAILS, "b", "ab", "a")).rows();
+    history.send(MiniHistory.listed("a", "c", 0, RevisionClause.DETAILS, "a", "secret"));
+
+    assertEquals(List.of("2", "1"), rows.stream().map(MiniHistory.Row::value).toList());
+    assertBegins("MALFORMED", history.client.text());
+  }
+
+  @Test
+  void sizesNeedLevelFive() {
+    MiniHistory old = start(RollingUpgradeTest.released(3, 1));
+
+    old.send(MiniHistory.range("a", "b", 0, RevisionClause.SIZES));
+
+    assertEquals(FeatureGate.RANGE_SIZES.refusal(), old.client.text());
   }
 
   @Test

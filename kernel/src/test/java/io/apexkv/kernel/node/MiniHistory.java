@@ -15,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A client of one keyspace with history. Each byte of a key or value is one character. */
 public final class MiniHistory {
@@ -23,7 +25,13 @@ public final class MiniHistory {
   public static final String ENDLESS = "\0";
 
   public record Row(
-      int kind, long revision, long created, long writes, long lease, String key, String value) {}
+      int kind, long revision, long created, long writes, long lease, String key, String value) {
+
+    /** The row that stands for this version under the option SIZES. */
+    public Row sized() {
+      return new Row(RevisionRow.SIZE, revision, created, writes, lease, key, lengthOf(value));
+    }
+  }
 
   public record Reply(int status, long revision, long floor, long number, ByteBuffer payload) {
 
@@ -132,6 +140,25 @@ public final class MiniHistory {
         key,
         end,
         "");
+  }
+
+  /** Reads some keys of a range. */
+  public static String listed(String key, String end, long revision, int options, String... keys) {
+    return clause(
+        RevisionClause.RANGE,
+        RevisionClause.LISTED | options,
+        revision,
+        RevisionClause.WHOLE,
+        Long.MAX_VALUE,
+        key,
+        end,
+        Stream.of(keys).map(each -> lengthOf(each) + each).collect(Collectors.joining()));
+  }
+
+  private static String lengthOf(String text) {
+    return new String(
+        ByteBuffer.allocate(Integer.BYTES).putInt(text.length()).array(),
+        StandardCharsets.ISO_8859_1);
   }
 
   /** Counts all keys of a range, and returns the first ones without values. */

@@ -3,6 +3,7 @@ package io.apexkv.tools.etcdsim;
 import com.google.protobuf.Message;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.SubmittedRequest;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryCalls;
@@ -17,6 +18,9 @@ import io.apexkv.etcd.service.EtcdServices;
 import io.apexkv.etcd.service.Retention;
 import io.apexkv.etcd.service.Scheduler;
 import io.apexkv.kernel.users.UserTable;
+import io.apexkv.kernel.wire.FeatureGate;
+import io.apexkv.kernel.wire.RevisionClause;
+import io.apexkv.kernel.wire.RevisionRequest;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.world.World;
@@ -55,6 +59,12 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
 
   /** The bytes that its calls' transports hold. */
   long unsentBytes;
+
+  /** The bytes of all answers from the cluster, except for watches. */
+  long readBytes;
+
+  /** Whether its cluster seems to be at the previous release's level. */
+  boolean lacksSizes;
 
   boolean isKilled;
 
@@ -210,9 +220,21 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
 
   @Override
   public void submit(ClientRequest request, Completion completion) {
+    RevisionRequest parsed = new RevisionRequest();
+    if (lacksSizes
+        && parsed.set(request.historyPayload(), 0, request.historyPayload().capacity())
+        && parsed.clause().has(RevisionClause.SIZES | RevisionClause.LISTED)) {
+      completion.completed(new Outcome.Failed(FeatureGate.RANGE_SIZES.refusal()));
+      return;
+    }
     clients
         .get(request.storesHistory() ? 0 : request.isWrite() ? 1 : 2)
-        .submit(request, completion);
+        .submit(
+            request,
+            outcome -> {
+              readBytes += outcome instanceof Outcome.Value page ? page.bytes().length : 0;
+              completion.completed(outcome);
+            });
   }
 
   @Override

@@ -13,6 +13,8 @@ import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeRequest.SortOrder;
+import io.etcd.jetcd.api.RangeRequest.SortTarget;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchGrpc;
@@ -22,9 +24,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Replies that are read page by page, while their revision is compacted. */
 class SlowReadersTest {
@@ -67,6 +71,55 @@ class SlowReadersTest {
     assertEquals(
         code == Status.Code.OK ? List.of(KEYS) : List.of(),
         replies.stream().map(RangeResponse::getKvsCount).toList());
+  }
+
+  private static RangeRequest sorted(SortTarget target) {
+    return RANGE.toBuilder().setSortOrder(SortOrder.DESCEND).setSortTarget(target).build();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"KEY", "MOD"})
+  void eachValueOfALargeAnswerIsReadAboutOnce(SortTarget target) {
+    var call =
+        endpoint.call(
+            KVGrpc.getRangeMethod(), ROOT, target == SortTarget.KEY ? RANGE : sorted(target));
+    sim.run(10_000);
+
+    assertEquals(Status.OK, call.status);
+    assertTrue(endpoint.readBytes < KEYS * 41_000, endpoint.readBytes + " bytes");
+  }
+
+  @Test
+  void aClusterWithoutSizesGivesTheSameAnswers() {
+    for (RangeRequest request : List.of(RANGE, sorted(SortTarget.MOD))) {
+      sim.endpoints.forEach(each -> each.lacksSizes = false);
+      var usual = sim.ask(KVGrpc.getRangeMethod(), request).getKvsList();
+      sim.endpoints.forEach(each -> each.lacksSizes = true);
+
+      assertEquals(KEYS, usual.size());
+      assertTrue(usual.equals(sim.ask(KVGrpc.getRangeMethod(), request).getKvsList()));
+    }
+  }
+
+  @Test
+  void pausedReadersGetTheirAnswersAndKeepNobodyOut() {
+    List<SimulatedCall<?, ?>> paused = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      paused.add(
+          endpoint.call(
+              KVGrpc.getRangeMethod(), ROOT, i % 2 == 0 ? RANGE : sorted(SortTarget.MOD)));
+      paused.getLast().stall(20_000);
+    }
+    sim.run(4_000);
+    var others =
+        Stream.of(SortTarget.KEY, SortTarget.MOD, SortTarget.VERSION)
+            .map(target -> endpoint.call(KVGrpc.getRangeMethod(), ROOT, sorted(target)))
+            .toList();
+    sim.run(15_000);
+    others.forEach(call -> assertEquals(Status.OK, call.status));
+
+    sim.run(20_000);
+    paused.forEach(call -> assertEquals(Status.OK, call.status));
   }
 
   @Test

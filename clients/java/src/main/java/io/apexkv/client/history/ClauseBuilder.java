@@ -26,7 +26,7 @@ final class ClauseBuilder {
   }
 
   ClauseBuilder option(int option, boolean isSet) {
-    options |= isSet ? option : 0;
+    options = isSet ? options | option : options & ~option;
     return this;
   }
 

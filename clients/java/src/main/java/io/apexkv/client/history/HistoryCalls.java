@@ -120,7 +120,7 @@ public record HistoryCalls(HistorySender sender, int keyspace, int owner) {
   /** Like {@link #range}, but passes each page to a consumer. The result has no versions. */
   public void stream(
       RangeQuery query, Consumer<List<KeyVersion>> pages, HistoryCallback<RangeResult> then) {
-    new RangePaginator(this, query, then).stream(pages);
+    PinnedRange.of(query).stream(this, pages, then);
   }
 
   /**

@@ -32,6 +32,11 @@ public record KeyInterval(byte[] key, byte[] end) {
     return new KeyInterval(prefix, end);
   }
 
+  /** The rest of this range after one of its keys. */
+  public KeyInterval after(byte[] last) {
+    return new KeyInterval(Arrays.copyOf(last, last.length + 1), end);
+  }
+
   public boolean isOneKey() {
     return end.length == 0;
   }

@@ -17,7 +17,7 @@ public record KeyVersion(
   static KeyVersion of(RevisionRow row) {
     return new KeyVersion(
         row.key().toArray(),
-        row.value().toArray(),
+        row.kind() == RevisionRow.SIZE ? ClauseBuilder.NONE : row.value().toArray(),
         row.number(0),
         row.number(1),
         row.number(2),

@@ -3,10 +3,12 @@ package io.apexkv.kernel.store.lsm;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
-import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -51,12 +53,12 @@ final class BlockCache {
   /** The oldest first. */
   private final ArrayDeque<Chunk> ring = new ArrayDeque<>();
 
-  private final LongMap<Chunk> chunks = new LongMap<>();
+  /** By number; null if a chunk was released. */
+  private final List<@Nullable Chunk> chunks = new ArrayList<>();
 
   /** By {@link #cacheKey}: the number of the chunk, and where the block's header begins there. */
   private final LongLongMap addresses = new LongLongMap(NONE);
 
-  private int lastNumber;
   private long hits;
 
   /**
@@ -96,7 +98,7 @@ final class BlockCache {
   }
 
   ByteBuffer buffer(long address) {
-    return Objects.requireNonNull(chunks.get(address >>> Integer.SIZE)).buffer;
+    return Objects.requireNonNull(chunks.get((int) (address >>> Integer.SIZE))).buffer;
   }
 
   static int offset(long address) {
@@ -122,8 +124,11 @@ final class BlockCache {
     if (buffer == null) {
       return evict(ring.removeFirst(), /* keepsReferenced= */ true);
     }
-    Chunk chunk = new Chunk(++lastNumber, buffer);
-    chunks.put(chunk.number, chunk);
+    if (chunks.size() == ring.size()) {
+      chunks.add(null);
+    }
+    Chunk chunk = new Chunk(chunks.indexOf(null), buffer);
+    chunks.set(chunk.number, chunk);
     return chunk;
   }
 
@@ -157,12 +162,12 @@ final class BlockCache {
   /** Releases the oldest chunk. */
   ByteBuffer shrink() {
     Chunk chunk = evict(ring.removeFirst(), /* keepsReferenced= */ false);
-    chunks.remove(chunk.number);
+    chunks.set(chunk.number, null);
     return chunk.buffer;
   }
 
   int chunks() {
-    return chunks.size();
+    return ring.size();
   }
 
   long hits() {
@@ -171,7 +176,9 @@ final class BlockCache {
 
   /** Checks that each address leads to the header of its block. */
   void audit() {
-    Check.that(ring.size() == chunks.size(), "each chunk of the cache is in its ring");
+    Check.that(
+        ring.size() == chunks.size() - Collections.frequency(chunks, null),
+        "each chunk of the cache is in its ring");
     int found = 0;
     for (Chunk chunk : ring) {
       ByteBuffer buffer = chunk.buffer;

@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.etcd.service.EtcdAuth;
 import io.apexkv.kernel.base.Nullable;
@@ -17,6 +18,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -75,15 +79,15 @@ final class EtcdSnapshotWriter implements Closeable {
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE);
-    spooled = new BufferedOutputStream(Channels.newOutputStream(spool));
+    spooled = new BufferedOutputStream(Channels.newOutputStream(spool), 256 << 10);
   }
 
   /** Adds a live key or a deletion. Those of one revision keep their order. */
   void add(KeyVersion version) throws IOException {
     byte[] message =
         KeyValue.newBuilder()
-            .setKey(ByteString.copyFrom(version.key()))
-            .setValue(ByteString.copyFrom(version.value()))
+            .setKey(UnsafeByteOperations.unsafeWrap(version.key()))
+            .setValue(UnsafeByteOperations.unsafeWrap(version.value()))
             .setModRevision(version.revision())
             .setCreateRevision(version.created())
             .setVersion(version.writes())
@@ -109,8 +113,14 @@ final class EtcdSnapshotWriter implements Closeable {
       @Nullable EtcdAuth auth,
       EtcdCopier.CopyProgress progress)
       throws IOException {
-    try (BoltFileWriter bolt = new BoltFileWriter(file)) {
-      writeKeys(bolt, revision, progress);
+    spooled.flush();
+    try (BoltFileWriter bolt = new BoltFileWriter(file);
+        Arena mapping = Arena.ofConfined()) {
+      writeKeys(
+          bolt,
+          spool.map(FileChannel.MapMode.READ_ONLY, 0, spooledBytes, mapping),
+          revision,
+          progress);
       writeAuth(bolt, auth);
       writeLeases(bolt, leaseSeconds);
       for (String name : List.of("finishedCompactRev", "scheduledCompactRev")) {
@@ -129,18 +139,18 @@ final class EtcdSnapshotWriter implements Closeable {
     Files.write(file, digest.digest(), StandardOpenOption.APPEND);
   }
 
-  private void writeKeys(BoltFileWriter bolt, long revision, EtcdCopier.CopyProgress progress)
+  private void writeKeys(
+      BoltFileWriter bolt, MemorySegment messages, long revision, EtcdCopier.CopyProgress progress)
       throws IOException {
-    spooled.flush();
-    spooledKeys.sort(Comparator.comparingLong(SpooledKey::revision));
-    InputStream messages = Channels.newInputStream(spool);
+    spooledKeys.sort((one, other) -> Long.compare(one.revision, other.revision));
     long subRevision = 0;
     for (int i = 0; i < spooledKeys.size(); i++) {
       SpooledKey key = spooledKeys.get(i);
       subRevision = i > 0 && spooledKeys.get(i - 1).revision == key.revision ? subRevision + 1 : 0;
-      spool.position(key.offset);
       byte[] id = revisionKey(key.revision, subRevision);
-      bolt.put(key.isTombstone ? tombstone(id) : id, messages.readNBytes(key.bytes));
+      bolt.put(
+          key.isTombstone ? tombstone(id) : id,
+          messages.asSlice(key.offset, key.bytes).toArray(ValueLayout.JAVA_BYTE));
       progress.show("writing the snapshot", i, spooledKeys.size());
     }
     // etcdutl takes the revision from the last change, so a tombstone without a key marks it.

@@ -15,6 +15,9 @@ final class CallMemory {
   /** The memory charged per call, in addition to its messages. */
   private static final int OVERHEAD_BYTES = 1024;
 
+  /** A larger response is streamed. Buffering it would cost more in garbage collection. */
+  private static final int MAX_BUFFER_BYTES = 8 << 20;
+
   final CallMemoryBudget.Account account;
   private final EtcdCall<?> call;
   private final CallMemoryBudget budget;
@@ -39,9 +42,24 @@ final class CallMemory {
     call.refuseIf(account.tryReserveRequest(bytes) ? null : EtcdErrors.TOO_MANY_REQUESTS);
   }
 
-  /** Reserves memory for a response that could be streamed instead. */
-  boolean tryBuffer(long bytes, boolean isFirstPage) {
-    return (isFirstPage || budget.isPlentiful()) && account.tryReserveResponse(bytes);
+  /** Reserves memory for a response that could be streamed instead. One value has no pages. */
+  boolean tryBuffer(long bytes, boolean isOneValue) {
+    boolean isSmall = reservedBytes() + bytes <= CallMemoryBudget.SMALL_CALL_BYTES;
+    return (isOneValue || isSmall || isPlentiful()) && account.tryReserveResponse(bytes);
+  }
+
+  boolean isPlentiful() {
+    return budget.isPlentiful();
+  }
+
+  /** About the size of the largest response that is buffered. */
+  long bufferBytes() {
+    return Math.min(MAX_BUFFER_BYTES, maxBytes() / 4);
+  }
+
+  /** The limit for a streamed page. Short pages let many slow clients share little memory. */
+  long pageBytes() {
+    return isPlentiful() ? Long.MAX_VALUE : CallMemoryBudget.SMALL_CALL_BYTES / 2;
   }
 
   /** Rejects a call that would not fit even if no other call held memory. */
@@ -72,7 +90,11 @@ final class CallMemory {
 
   /** Releases the memory of read results that a long-lived call has discarded. */
   void releaseAnswers() {
-    release(Math.max(0, reservedBytes() - overheadBytes()));
+    releaseAnswers(0);
+  }
+
+  void releaseAnswers(long keptBytes) {
+    release(Math.max(0, reservedBytes() - overheadBytes() - keptBytes));
   }
 
   /** See {@link CallMemoryBudget.Account#await}. The call is rejected if that fails. */

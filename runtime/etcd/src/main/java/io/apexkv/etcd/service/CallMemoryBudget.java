@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -13,13 +13,15 @@ import java.util.function.Consumer;
  * quarters, smaller ones a further sixteenth, and requests and watches all but a sixteenth. So
  * lists block neither a write nor the read of one value, and nothing large blocks a lease renewal.
  *
- * <p>While calls wait for memory or are refused, those whose clients have stopped reading are
- * aborted.
+ * <p>A call whose client has stopped reading is aborted only if such calls keep others out.
  */
 final class CallMemoryBudget {
 
   static final int SMALL_CALL_BYTES = 64 << 10;
   static final int MAX_WAIT_TICKS = 600;
+
+  /** The last 1/32 of the memory is for such calls, which short pages must not keep out. */
+  private static final int TINY_CALL_BYTES = 4 << 10;
 
   /** Longer than a usual pause of a client, and shorter than etcdctl's timeout. */
   private static final int STALL_TICKS = 30;
@@ -36,8 +38,8 @@ final class CallMemoryBudget {
   /** In order of arrival. */
   private final SequencedMap<Account, Waiter> waiters = new LinkedHashMap<>();
 
-  /** The calls that wait for their clients to read. */
-  private final Set<Account> sending = new LinkedHashSet<>();
+  /** The calls that wait for their clients to read, in the order of their last progress. */
+  private final SequencedSet<Account> sending = new LinkedHashSet<>();
 
   private long usedBytes;
   private long ticks;
@@ -73,15 +75,26 @@ final class CallMemoryBudget {
   void tick() {
     ticks++;
     if (hasRefused || !waiters.isEmpty()) {
-      for (Account account : List.copyOf(sending)) {
-        if (ticks - account.progressTick >= STALL_TICKS) {
-          abortTick = ticks;
-          account.abort.run();
-        }
-      }
+      abortStalled();
     }
     hasRefused = false;
     serveWaiters();
+  }
+
+  /** The shortest stalls may keep half of the memory, and less if that makes other calls fail. */
+  private void abortStalled() {
+    boolean isStarving =
+        !waiters.isEmpty()
+            && ticks - waiters.firstEntry().getValue().sinceTick >= MAX_WAIT_TICKS / 2;
+    long leftBytes = isStarving ? 0 : maxBytes / (hasRefused ? 4 : 2);
+    for (Account account : List.copyOf(sending.reversed())) {
+      boolean isStalled = ticks - account.progressTick >= STALL_TICKS;
+      leftBytes -= isStalled ? account.heldBytes() : 0;
+      if (isStalled && leftBytes < 0) {
+        abortTick = ticks;
+        account.abort.run();
+      }
+    }
   }
 
   /** Skips a waiter that does not fit, because watches may hold their memory indefinitely. */
@@ -114,6 +127,9 @@ final class CallMemoryBudget {
     /** The client has read some of the response. */
     void noteProgress() {
       progressTick = ticks;
+      if (sending.contains(this)) {
+        sending.addLast(this);
+      }
     }
 
     long reservedBytes() {
@@ -179,7 +195,8 @@ final class CallMemoryBudget {
     /** The most that this call could hold now. */
     private long capacity(long limit) {
       long ofOthers = usedBytes - heldBytes();
-      long asSmall = Math.min(SMALL_CALL_BYTES, maxBytes - ofOthers);
+      long asTiny = Math.min(TINY_CALL_BYTES, maxBytes - ofOthers);
+      long asSmall = Math.clamp(maxBytes - maxBytes / 32 - ofOthers, asTiny, SMALL_CALL_BYTES);
       long asLarge = Math.min(maxBytesPerCall(), limit - ofOthers);
       long asMedium = Math.min(maxBytes / 16, responseLimit + maxBytes / 16 - ofOthers);
       return Math.max(Math.max(heldBytes(), asSmall), Math.max(asMedium, asLarge));

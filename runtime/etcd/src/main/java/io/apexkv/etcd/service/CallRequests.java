@@ -84,6 +84,10 @@ final class CallRequests {
   void whenDrained(Runnable action) {
     retry = PAGE;
     if (!call.hasEnded()) {
+      served.holds().noteProgress(call);
+      if (!call.output.isReady()) {
+        call.memory.account.dropGrant();
+      }
       call.memory.account.setSending(true);
       call.output.whenReady(
           () -> {

@@ -1,6 +1,7 @@
 package io.apexkv.etcd.service;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.KeyVersion;
@@ -32,6 +33,17 @@ final class EtcdKeys {
   /** The memory that is charged for a version. */
   static long bytesOf(KeyVersion version) {
     return (long) RevisionRow.FIXED_BYTES + version.key().length + version.value().length;
+  }
+
+  /** The size of a version's message as a field of a response, with a value of this size. */
+  static int fieldBytes(KeyVersion version, int valueBytes) {
+    int bytes = message(version).clearValue().build().getSerializedSize();
+    return fieldBytes(bytes + (valueBytes == 0 ? 0 : fieldBytes(valueBytes)));
+  }
+
+  /** The size of a length-delimited field. Those of etcd's responses have tags of one byte. */
+  private static int fieldBytes(int bytes) {
+    return 1 + CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
   }
 
   static KeyValue.Builder message(KeyVersion version) {

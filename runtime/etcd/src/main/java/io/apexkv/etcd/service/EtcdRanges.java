@@ -111,14 +111,16 @@ final class EtcdRanges {
   }
 
   static Comparator<KeyVersion> order(RangeRequest request) {
-    Comparator<KeyVersion> ascending =
-        switch (request.getSortTarget()) {
-          case VERSION -> Comparator.comparingLong(KeyVersion::writes);
-          case CREATE -> Comparator.comparingLong(KeyVersion::created);
-          case MOD -> Comparator.comparingLong(KeyVersion::revision);
-          case VALUE -> Comparator.comparing(KeyVersion::value, Arrays::compareUnsigned);
-          case KEY, UNRECOGNIZED -> Comparator.comparing(KeyVersion::key, Arrays::compareUnsigned);
-        };
-    return request.getSortOrder() == SortOrder.DESCEND ? ascending.reversed() : ascending;
+    SortTarget target = request.getSortTarget();
+    int sign = request.getSortOrder() == SortOrder.DESCEND ? -1 : 1;
+    return (one, other) ->
+        sign
+            * switch (target) {
+              case VERSION -> Long.compare(one.writes(), other.writes());
+              case CREATE -> Long.compare(one.created(), other.created());
+              case MOD -> Long.compare(one.revision(), other.revision());
+              case VALUE -> Arrays.compareUnsigned(one.value(), other.value());
+              case KEY, UNRECOGNIZED -> Arrays.compareUnsigned(one.key(), other.key());
+            };
   }
 }

@@ -14,13 +14,16 @@ import java.util.function.LongSupplier;
  */
 final class HistoryHolds {
 
-  /** A call that takes longer no longer holds, so that a stuck client can't fill the disk. */
+  /**
+   * A call without progress for this long no longer holds, so that a stuck client can't fill the
+   * disk.
+   */
   private static final long MAX_NANOS = Duration.ofMinutes(10).toNanos();
 
   private static final long INTERVAL_NANOS =
       Duration.ofMillis(HistoryCalls.USUAL_GRACE_MILLIS / 5).toNanos();
 
-  private record Hold(long revision, long sinceNanos) {}
+  private record Hold(long revision, long sinceNanos, long progressNanos) {}
 
   private final HistoryCalls keyspace;
   private final LongSupplier clock;
@@ -45,7 +48,12 @@ final class HistoryHolds {
 
   /** Replaces the call's earlier hold. */
   void add(EtcdCall<?> call, long revision) {
-    holds.put(call, new Hold(revision, clock.getAsLong()));
+    holds.put(call, new Hold(revision, clock.getAsLong(), clock.getAsLong()));
+  }
+
+  void noteProgress(EtcdCall<?> call) {
+    holds.computeIfPresent(
+        call, (_, old) -> new Hold(old.revision, old.sinceNanos, clock.getAsLong()));
   }
 
   void remove(EtcdCall<?> call) {
@@ -59,7 +67,7 @@ final class HistoryHolds {
     }
     holds.values().stream()
         .filter(each -> now - each.sinceNanos >= INTERVAL_NANOS)
-        .filter(each -> now - each.sinceNanos < MAX_NANOS)
+        .filter(each -> now - each.progressNanos < MAX_NANOS)
         .mapToLong(Hold::revision)
         .min()
         .ifPresent(this::send);

@@ -1,32 +1,41 @@
 package io.apexkv.etcd.service;
 
+import com.google.common.base.Preconditions;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.PinnedRange;
+import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
+import io.apexkv.client.history.SizedVersion;
 import io.apexkv.kernel.base.Nullable;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A reply with lists of keys of any size: a Range, {@code prev_kv}, or a Txn with those. It is
- * buffered while memory is plentiful. Otherwise the lists are read twice at one revision: first for
- * their sizes, with which protobuf's messages begin, and then page by page as the client receives
- * them.
+ * A reply with lists of keys of any size: a Range, {@code prev_kv}, or a Txn with those. A short
+ * reply is buffered while memory is plentiful. Any other takes two passes at one revision. The
+ * first reads the sizes of the values, because protobuf's messages begin with their size. The
+ * second reads the values, page by page as the client receives them.
  */
 final class PagedReply {
 
   private static final FieldDescriptor RESPONSES =
       TxnResponse.getDescriptor().findFieldByNumber(TxnResponse.RESPONSES_FIELD_NUMBER);
+
+  /** A node returns this much in one page. */
+  private static final int PAGE_BYTES = 1000 << 10;
 
   private final EtcdCall<?> call;
 
@@ -74,13 +83,14 @@ final class PagedReply {
         0,
         () -> {
           if (isBuffered) {
-            lists.forEach(list -> list.take(list.buffered, list.owner::mergeFrom));
+            lists.forEach(list -> list.take(list.kept, list.owner::mergeFrom));
             answer.run();
           } else {
             lists.stream()
                 .mapToLong(list -> list.range.oldestNeeded())
                 .min()
                 .ifPresent(call.requests::holdHistory);
+            lists.forEach(list -> list.measure(list.kept));
             totalBytes = plan(reply);
             frames.add(ReplyParts::close);
             call.output.requireSendable(totalBytes);
@@ -106,13 +116,39 @@ final class PagedReply {
     }
   }
 
+  private boolean mayBuffer(long moreBytes) {
+    long bytes = moreBytes;
+    for (KeyList list : lists) {
+      bytes += list.keptBytes;
+    }
+    return isBuffered && bytes < call.memory.bufferBytes();
+  }
+
+  /** A single list keeps its first keys. Those of several would wait for each other's memory. */
   private void stopBuffering() {
     isBuffered = false;
+    if (lists.size() > 1) {
+      dropKept();
+    }
+  }
+
+  /** In the first pass. */
+  private void dropKept() {
+    isBuffered = false;
     for (KeyList list : lists) {
-      list.measure(list.buffered);
-      list.buffered = new ArrayList<>();
+      list.measure(list.kept);
+      list.kept.clear();
+      list.keptBytes = 0;
     }
     call.memory.releaseAnswers();
+  }
+
+  private static long bytesOf(List<SizedVersion> rows) {
+    long bytes = 0;
+    for (SizedVersion row : rows) {
+      bytes += EtcdKeys.bytesOf(row.version());
+    }
+    return bytes;
   }
 
   /** Adds the frames of a message, and returns its size with its lists. */
@@ -170,6 +206,7 @@ final class PagedReply {
 
   private final class KeyList {
 
+    private final RangeRequest request;
     private final Message.Builder owner;
     private final Function<List<KeyVersion>, Message> part;
     private final Consumer<RangeResult> onRead;
@@ -177,11 +214,16 @@ final class PagedReply {
     /** Null for a range in key order. */
     private final @Nullable SelectiveRange selective;
 
+    /** The next keys to send. Their memory is reserved. */
+    private final Deque<SizedVersion> kept = new ArrayDeque<>();
+
     private PinnedRange range;
-    private List<KeyVersion> buffered = new ArrayList<>();
+    private long keptBytes;
     private long keys;
     private long serializedBytes;
     private int framesBefore;
+    private long sentKeys;
+    private @Nullable KeyVersion lastSent;
 
     KeyList(
         RangeRequest request,
@@ -189,6 +231,7 @@ final class PagedReply {
         Message.Builder owner,
         Function<List<KeyVersion>, Message> part,
         Consumer<RangeResult> onRead) {
+      this.request = request;
       this.range = range;
       this.owner = owner;
       this.part = part;
@@ -196,6 +239,7 @@ final class PagedReply {
       selective = EtcdRanges.isPlain(request) ? null : new SelectiveRange(request, call);
     }
 
+    /** The first pass. */
     void read(Runnable then) {
       Consumer<RangeResult> finish =
           found -> {
@@ -204,71 +248,170 @@ final class PagedReply {
               response.setCount(found.count());
               response.setMore(selective == null ? found.count() > keys : selective.hasMore());
             }
-            onRead.accept(new RangeResult(found.revision(), buffered, found.count()));
+            List<KeyVersion> versions = isBuffered ? SizedVersion.versions(kept) : List.of();
+            onRead.accept(new RangeResult(found.revision(), versions, found.count()));
             then.run();
           };
       if (selective == null) {
-        range.stream(call.requests.scanning(), this::reserveAndCollect, call.then(finish));
+        range.stream(
+            call.requests.scanning(),
+            () -> mayBuffer(0) ? Long.MAX_VALUE : 0,
+            this::collect,
+            call.then(finish));
       } else {
-        selective.read(range, this::freeMemoryFor, this::collect, finish);
+        readWindows(selective, null, finish);
       }
     }
 
-    /** A window may need most of the call's memory, and may wait for it. */
-    private void freeMemoryFor(Runnable window) {
-      if (call.memory.reservedBytes() > CallMemoryBudget.SMALL_CALL_BYTES) {
-        stopBuffering();
-      }
-      window.run();
-    }
-
-    private void reserveAndCollect(List<KeyVersion> page) {
-      long bytes = 0;
-      for (KeyVersion each : page) {
-        bytes += EtcdKeys.bytesOf(each);
-      }
-      if (isBuffered && bytes > 0 && !call.memory.tryBuffer(bytes, keys == 0)) {
-        stopBuffering();
-      }
-      collect(page);
-    }
-
-    private void collect(List<KeyVersion> page) {
+    private void collect(List<SizedVersion> page) {
       keys += page.size();
-      if (isBuffered) {
-        buffered.addAll(page);
+      if (page.isEmpty() || (mayBuffer(0) && call.memory.tryBuffer(bytesOf(page), keys == 1))) {
+        keep(page);
       } else {
+        stopBuffering();
         measure(page);
       }
     }
 
-    private void measure(List<KeyVersion> page) {
-      take(page, message -> serializedBytes += message.getSerializedSize());
+    private void readWindows(
+        SelectiveRange windows, @Nullable KeyVersion after, Consumer<RangeResult> then) {
+      if (call.memory.reservedBytes() > CallMemoryBudget.SMALL_CALL_BYTES) {
+        dropKept();
+      }
+      windows.read(
+          range,
+          after,
+          EtcdRanges.limit(request) - keys,
+          (window, scanned) -> {
+            range = range.pin(scanned);
+            keys += window.size();
+            keep(window);
+            boolean isLast = !windows.hasMore() || keys == EtcdRanges.limit(request);
+            if (after != null || !isLast) {
+              dropKept();
+            }
+            if (isLast) {
+              bufferValues(window, () -> then.accept(scanned));
+            } else {
+              readWindows(windows, window.getLast().version(), then);
+            }
+          });
+    }
+
+    private void bufferValues(List<SizedVersion> window, Runnable then) {
+      long bytes = window.stream().mapToLong(SizedVersion::missingBytes).sum();
+      if (mayBuffer(bytes) && call.memory.tryBuffer(bytes, keys == 1)) {
+        range.addValues(
+            call.requests.scanning(),
+            window,
+            call.then(
+                _ -> {
+                  kept.clear();
+                  kept.addAll(window);
+                  keptBytes += bytes;
+                  then.run();
+                }));
+      } else {
+        stopBuffering();
+        then.run();
+      }
+    }
+
+    private void keep(List<SizedVersion> rows) {
+      kept.addAll(rows);
+      keptBytes += bytesOf(rows);
+    }
+
+    private void measure(Collection<SizedVersion> rows) {
+      for (SizedVersion row : rows) {
+        serializedBytes +=
+            EtcdKeys.fieldBytes(row.version(), request.getKeysOnly() ? 0 : row.valueBytes());
+      }
       call.output.requireSendable(serializedBytes);
     }
 
-    private void take(List<KeyVersion> page, Consumer<Message> sink) {
+    private void take(Collection<SizedVersion> page, Consumer<Message> sink) {
       if (!page.isEmpty()) {
-        sink.accept(part.apply(page));
+        sink.accept(part.apply(SizedVersion.versions(page)));
       }
     }
 
+    /** The second pass. */
     void stream(Runnable then) {
-      Consumer<List<KeyVersion>> pages =
-          page -> take(page, message -> sendFrames(framesBefore).add(message));
-      if (selective == null) {
-        range.stream(call.requests.streaming(), pages, call.then(_ -> then.run()));
+      if (sentKeys == keys) {
+        then.run();
       } else {
-        selective.read(range, this::drainBefore, pages, _ -> then.run());
+        call.requests.whenDrained(() -> sendNext(then));
       }
     }
 
-    private void drainBefore(Runnable window) {
-      call.requests.whenDrained(
-          () -> {
-            call.memory.releaseAnswers();
-            window.run();
-          });
+    private void sendNext(Runnable then) {
+      call.memory.releaseAnswers(keptBytes);
+      if (!kept.isEmpty()) {
+        sendKept(() -> stream(then));
+      } else if (selective == null) {
+        RangeQuery all = range.query();
+        RangeQuery rest =
+            RangeQuery.of(lastSent == null ? all.keys() : all.keys().after(lastSent.key()))
+                .at(all.revision())
+                .limit(keys - sentKeys);
+        range.with(all.withValues() ? rest : rest.keysOnly()).stream(
+            call.requests.streaming(),
+            call.memory::pageBytes,
+            this::sendPage,
+            call.then(_ -> then.run()));
+      } else {
+        selective.read(
+            range,
+            lastSent,
+            keys - sentKeys,
+            (window, _) -> {
+              Preconditions.checkState(!window.isEmpty(), "both passes read the same keys");
+              keep(window);
+              stream(then);
+            });
+      }
+    }
+
+    /** Without memory for the values, it drops the window, so that it holds none while it waits. */
+    private void sendKept(Runnable then) {
+      long freeBytes =
+          Math.min(Math.min(PAGE_BYTES, call.memory.bufferBytes()), call.memory.pageBytes());
+      long missingBytes = 0;
+      List<SizedVersion> page = new ArrayList<>();
+      for (SizedVersion row : kept) {
+        freeBytes -= EtcdKeys.bytesOf(row.version()) + row.missingBytes();
+        if (freeBytes < 0 && !page.isEmpty()) {
+          break;
+        }
+        page.add(row);
+        missingBytes += row.missingBytes();
+      }
+      if (call.memory.account.tryReserveResponse(missingBytes)) {
+        page.forEach(_ -> kept.remove());
+        keptBytes -= bytesOf(page);
+        range.addValues(
+            call.requests.scanning(),
+            page,
+            call.then(
+                _ -> {
+                  sendPage(page);
+                  call.later(then);
+                }));
+      } else {
+        call.memory.requireWithinLimit(missingBytes);
+        long bytes = keptBytes + missingBytes;
+        kept.clear();
+        keptBytes = 0;
+        call.memory.releaseAnswers();
+        call.memory.await(bytes, bytes, then);
+      }
+    }
+
+    private void sendPage(List<SizedVersion> page) {
+      sentKeys += page.size();
+      lastSent = page.isEmpty() ? lastSent : page.getLast().version();
+      take(page, message -> sendFrames(framesBefore).add(message));
     }
   }
 }

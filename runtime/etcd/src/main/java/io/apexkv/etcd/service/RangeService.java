@@ -2,13 +2,11 @@ package io.apexkv.etcd.service;
 
 import com.google.protobuf.ByteString;
 import io.apexkv.client.history.HistoryCalls;
-import io.apexkv.client.history.KeyInterval;
 import io.apexkv.client.history.PinnedRange;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.function.Consumer;
 
@@ -114,9 +112,8 @@ final class RangeService {
 
   /** Predicts the next query: clients continue at the last key plus a zero byte. */
   private static RangeQuery next(RangeQuery query, RangeResult found) {
-    byte[] last = found.versions().getLast().key();
     RangeQuery next =
-        RangeQuery.of(new KeyInterval(Arrays.copyOf(last, last.length + 1), query.keys().end()))
+        RangeQuery.of(query.keys().after(found.versions().getLast().key()))
             .at(query.revision() == 0 ? found.revision() : query.revision())
             .limit(query.limit());
     return query.withValues() ? next : next.keysOnly();

@@ -1,7 +1,9 @@
 package io.apexkv.etcd.service;
 
 import io.apexkv.client.history.KeyVersion;
+import io.apexkv.client.history.PinnedRange;
 import io.apexkv.client.history.RangeQuery;
+import io.apexkv.client.history.SizedVersion;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeRequest.SortOrder;
 import io.etcd.jetcd.api.RangeRequest.SortTarget;
@@ -38,9 +40,10 @@ final class RangeStreamCall {
         "custom sort orders");
     requireSupport(!EtcdRanges.filters(request), "revision filters");
     call.requests.holdHistory();
-    call.requests.streaming().stream(
-        request.getKeysOnly() ? query.keysOnly() : query,
-        page -> send(request, page),
+    PinnedRange.of(request.getKeysOnly() ? query.keysOnly() : query).stream(
+        call.requests.streaming(),
+        call.memory::pageBytes,
+        page -> send(request, SizedVersion.versions(page)),
         call.answering(
             found ->
                 chunk(

@@ -36,7 +36,7 @@ final class SnapshotService {
               + " permission 'backup'");
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /** A client that reads nothing for this long is aborted, to free the file. */
+  /** A client that reads nothing for this long is aborted, if another needs the file. */
   private static final int STALL_SECONDS = 60;
 
   private static final int MAX_FILES = 4;
@@ -166,8 +166,10 @@ final class SnapshotService {
             sent.release();
           };
       call.later(() -> call.output.whenReady(send));
-      if (!Uninterruptibles.tryAcquireUninterruptibly(sent, STALL_SECONDS, TimeUnit.SECONDS)) {
-        throw new IOException("the client has read nothing for " + STALL_SECONDS + " s");
+      while (!Uninterruptibles.tryAcquireUninterruptibly(sent, STALL_SECONDS, TimeUnit.SECONDS)) {
+        if (files.hasQueuedThreads()) {
+          throw new IOException("the client has read nothing for " + STALL_SECONDS + " s");
+        }
       }
     }
   }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CallMemoryBudgetTest {
@@ -50,6 +51,14 @@ class CallMemoryBudgetTest {
   }
 
   @Test
+  void shortPagesLeaveMemoryForSmallRequests() {
+    assertTrue(
+        IntStream.range(0, 9000)
+            .anyMatch(_ -> !budget.new Account(() -> {}).tryReserveResponse(32 << 10)));
+    assertTrue(budget.new Account(() -> {}).tryReserveRequest(1024));
+  }
+
+  @Test
   void onlyStalledCallsAreAbortedAndOnlyIfMemoryIsShort() {
     var stalled = budget.new Account(() -> served.add("stalled is aborted"));
     var slow = budget.new Account(() -> served.add("slow is aborted"));
@@ -66,6 +75,23 @@ class CallMemoryBudgetTest {
     assertFalse(budget.new Account(() -> {}).tryReserveRequest(2 * MIB));
     budget.tick();
     assertEquals(List.of("stalled is aborted"), served());
+  }
+
+  @Test
+  void theLongestStallsAreAbortedAndShortOnesOnlyIfAWaiterStarves() {
+    for (String name : List.of("older", "newer")) {
+      var stalled = budget.new Account(() -> served.add(name));
+      assertTrue(stalled.tryReserveResponse(3 * MIB));
+      stalled.setSending(true);
+    }
+    waiter("large", 6 * MIB);
+    for (int i = 1; i < CallMemoryBudget.MAX_WAIT_TICKS / 2; i++) {
+      budget.tick();
+    }
+    assertEquals(Set.of("older"), Set.copyOf(served()));
+
+    budget.tick();
+    assertTrue(served().contains("newer"));
   }
 
   @Test

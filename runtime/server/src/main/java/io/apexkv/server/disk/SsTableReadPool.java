@@ -43,6 +43,9 @@ final class SsTableReadPool {
   private @Nullable Thread batchThread;
   private int inFlight;
 
+  /** The decaying peak of {@link #inFlight}, so that the next batch is batched from its start. */
+  private int recentDepth;
+
   /**
    * @param operations the maximum number of in-flight reads
    */
@@ -57,7 +60,8 @@ final class SsTableReadPool {
 
   /** Queues a read. Called on the event loop, like everything except {@link #run}. */
   void submit(DiskOperation read) {
-    if (inFlight < MIN_BATCHED_READS || !batches.offer(read)) {
+    recentDepth = Math.max(inFlight, recentDepth - 1);
+    if (recentDepth < MIN_BATCHED_READS || !batches.offer(read)) {
       submitted.add(read);
     }
     if (inFlight == THREADS && batchThread == null) {

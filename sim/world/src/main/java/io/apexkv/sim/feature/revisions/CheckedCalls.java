@@ -10,10 +10,13 @@ import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.client.history.HistoryStep;
 import io.apexkv.client.history.KeyChange;
 import io.apexkv.client.history.KeyInterval;
+import io.apexkv.client.history.PinnedRange;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
+import io.apexkv.client.history.SizedVersion;
 import io.apexkv.client.history.StepResult;
 import io.apexkv.sim.feature.RunContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -131,7 +134,7 @@ record CheckedCalls(RunContext context, MvccChecker checker, HistoryCalls calls,
 
   void range(RangeQuery query) {
     MvccChecker.Baseline baseline = checker.beginRequest();
-    calls.range(
+    read(
         query,
         callback(
             result -> {
@@ -153,6 +156,33 @@ record CheckedCalls(RunContext context, MvccChecker checker, HistoryCalls calls,
                           + " fails without cause: "
                           + failure);
             }));
+  }
+
+  /** Some reads take short pages and pages of sizes in turn, and then list their keys backwards. */
+  private void read(RangeQuery query, HistoryCallback<RangeResult> then) {
+    if (checker.revision() % 3 != 0) {
+      calls.range(query, then);
+      return;
+    }
+    PinnedRange range = PinnedRange.of(query);
+    List<SizedVersion> rows = new ArrayList<>();
+    Consumer<RangeResult> succeed =
+        found ->
+            then.succeeded(
+                new RangeResult(found.revision(), SizedVersion.versions(rows), found.count()));
+    range.stream(
+        calls,
+        () -> (checker.revision() + rows.size()) % 2 * 200,
+        rows::addAll,
+        HistoryCallback.of(
+            found ->
+                range
+                    .pin(found)
+                    .addValues(
+                        calls,
+                        rows.reversed(),
+                        HistoryCallback.of(_ -> succeed.accept(found), then::failed)),
+            then::failed));
   }
 
   /**
