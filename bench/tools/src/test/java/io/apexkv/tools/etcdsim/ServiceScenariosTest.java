@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.apexkv.etcd.service.ProtocolExtensions;
+import io.apexkv.kernel.wire.RevisionClause;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
@@ -200,6 +201,36 @@ class ServiceScenariosTest {
     var request = UnlockRequest.newBuilder().setKey(bytes("door/" + lease)).build();
     sim.ask(LockGrpc.getUnlockMethod(), request);
     sim.run(100);
+  }
+
+  @Test
+  void aCrowdAtALockSharesItsReads() {
+    Simulation sim = withHeldLock();
+    SimulatedEndpoint endpoint = sim.endpoints.getFirst();
+    var request = LockRequest.newBuilder().setName(bytes("door")).build();
+    var crowd =
+        Stream.generate(() -> endpoint.call(LockGrpc.getLockMethod(), ROOT, request))
+            .limit(200)
+            .toList();
+    sim.run(1_000);
+
+    int reads = endpoint.requests.count(RevisionClause.RANGE);
+    assertTrue(reads >= 2 && reads <= 50, reads + " reads");
+    unlock(sim, 1);
+    assertEquals(1, crowd.stream().filter(call -> Status.OK.equals(call.status)).count());
+    assertEquals(199, crowd.stream().filter(SimulatedCall::isOpen).count());
+  }
+
+  @Test
+  void aNewWatchTakesOneRead() {
+    Simulation sim = new Simulation(1);
+    SimulatedEndpoint endpoint = sim.endpoints.getFirst();
+    for (int i = 0; i < 2; i++) { // the first one also starts the hub
+      endpoint.requests.clear();
+      endpoint.call(WatchGrpc.getWatchMethod(), ROOT, Watchers.create("a", 0));
+      sim.run(100);
+    }
+    assertEquals(1, endpoint.requests.count(RevisionClause.STATUS));
   }
 
   @Test

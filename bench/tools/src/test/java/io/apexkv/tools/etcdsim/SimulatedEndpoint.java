@@ -1,5 +1,7 @@
 package io.apexkv.tools.etcdsim;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.Message;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
@@ -65,6 +67,9 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
 
   /** Whether its cluster seems to be at the previous release's level. */
   boolean lacksSizes;
+
+  /** The requests of its services, by {@link RevisionClause#kind}. */
+  final Multiset<Integer> requests = HashMultiset.create();
 
   boolean isKilled;
 
@@ -227,6 +232,8 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
       completion.completed(new Outcome.Failed(FeatureGate.RANGE_SIZES.refusal()));
       return;
     }
+
+    count(request);
     clients
         .get(request.storesHistory() ? 0 : request.isWrite() ? 1 : 2)
         .submit(
@@ -244,7 +251,14 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
 
   @Override
   public HistorySender watchSender() {
-    return clients.get(3);
+    return (request, completion) -> {
+      count(request);
+      clients.get(3).submit(request, completion);
+    };
+  }
+
+  private void count(ClientRequest request) {
+    requests.add((int) request.historyPayload().get(RevisionRequest.CLAUSE_AT));
   }
 
   @Override
