@@ -34,7 +34,7 @@ final class BodyBuffer extends OutputStream {
       freeBytes = bytes;
     }
 
-    /** Over budget, the caller with the most buffers loses the one that is stuck longest. */
+    /** Over budget, the caller with the most bytes loses its buffer that is stuck longest. */
     private synchronized void charge(BodyBuffer buffer, int bytes) {
       if (buffer.isEvicted) {
         return;
@@ -43,7 +43,7 @@ final class BodyBuffer extends OutputStream {
       freeBytes -= bytes;
       holders.remove(buffer);
       if (buffer.chargedBytes > 0) {
-        holders.add(buffer.connection.caller(), buffer, 1);
+        holders.add(buffer.connection.caller(), buffer, (int) (buffer.chargedBytes / PIECE_BYTES));
       }
       while (freeBytes < 0) {
         BodyBuffer victim = Objects.requireNonNull(holders.oldestOfLargest());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuthState;
+import io.apexkv.server.access.RemoteCaller;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,15 +60,7 @@ class SlowCallersTest {
   void beyondTheBudgetTheBufferThatIsStuckLongestIsDropped() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     byte[] piece = new byte[16 << 10];
-    try (HttpListener listener =
-            new HttpListener(
-                new InetSocketAddress(loopback, 0),
-                ServerTls.NONE,
-                Audit.NONE,
-                new AuthState(Audit.NONE),
-                1,
-                LONG,
-                _ -> {});
+    try (HttpListener listener = listener();
         ServerSocket server = new ServerSocket(0, 8, loopback);
         Socket slow = new Socket(loopback, server.getLocalPort());
         Socket stuck = new Socket(loopback, server.getLocalPort());
@@ -92,5 +86,37 @@ class SlowCallersTest {
       assertTrue(fresh.isClosed());
       buffers.get(2).clear();
     }
+  }
+
+  @Test
+  void theCallerWithMostBytesLosesThoughAnotherHasMoreBuffers() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    byte[] piece = new byte[16 << 10];
+    try (HttpListener listener = listener();
+        ServerSocket server = new ServerSocket(0, 8, loopback);
+        Socket first = new Socket(loopback, server.getLocalPort());
+        Socket second = new Socket(loopback, server.getLocalPort());
+        Socket greedy = new Socket(loopback, server.getLocalPort())) {
+      BodyBuffer.Budget budget = new BodyBuffer.Budget(5L * piece.length);
+      List<BodyBuffer> buffers = new ArrayList<>();
+      for (Socket socket : List.of(first, second, greedy)) {
+        HttpConnection connection = new HttpConnection(listener, socket);
+        connection.identify(
+            new RemoteCaller(loopback, socket.equals(greedy) ? "CN=greedy" : "CN=modest"));
+        buffers.add(new BodyBuffer(connection, budget));
+        buffers.getLast().write(piece);
+      }
+      buffers.getLast().write(new byte[3 * piece.length]);
+
+      assertTrue(greedy.isClosed());
+      assertFalse(first.isClosed() || second.isClosed());
+      buffers.forEach(BodyBuffer::clear);
+    }
+  }
+
+  private static HttpListener listener() throws IOException {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return new HttpListener(
+        address, ServerTls.NONE, Audit.NONE, new AuthState(Audit.NONE), 1, LONG, _ -> {});
   }
 }
