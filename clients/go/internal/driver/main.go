@@ -34,7 +34,9 @@ func main() {
 	defer client.Close()
 	d := &driver{client: client}
 	var together []chan string
-	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+	lines := bufio.NewScanner(os.Stdin)
+	lines.Buffer(nil, 4<<20) // for the largest value, percent-encoded
+	for lines.Scan() {
 		switch line := lines.Text(); {
 		case line == "WAIT":
 			for _, said := range together {
@@ -234,11 +236,11 @@ func scanOf(o map[string]string) apexkv.Scan {
 }
 
 func scanned(withValues, keysOnly func(context.Context, apexkv.Scan) *apexkv.Scanner, o map[string]string) (string, error) {
-	said, keys := "KEYS", either(has(o, "keys"), keysOnly, withValues)(ctx, scanOf(o))
+	said, keys := []string{"KEYS"}, either(has(o, "keys"), keysOnly, withValues)(ctx, scanOf(o))
 	for keys.Next() {
-		said += " " + word(keys.Item().Key) + either(has(o, "keys"), "", "="+word(keys.Item().Value))
+		said = append(said, word(keys.Item().Key)+either(has(o, "keys"), "", "="+word(keys.Item().Value)))
 	}
-	return said, keys.Err()
+	return strings.Join(said, " "), keys.Err()
 }
 
 func (d *driver) beginWatch(key string, o map[string]string) error {

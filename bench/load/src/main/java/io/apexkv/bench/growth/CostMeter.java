@@ -24,7 +24,7 @@ public final class CostMeter {
   private static final Map<Long, ProcessClock> CLOCKS = new ConcurrentHashMap<>();
 
   private final Supplier<List<Long>> pids;
-  private CompletableFuture<?> settled = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> settled = CompletableFuture.completedFuture(0);
 
   /** Per request. */
   record Cost(double cpuMillis, double readKib, double wallMillis) {}
@@ -51,7 +51,7 @@ public final class CostMeter {
    */
   CompletableFuture<Cost> measure(Work work, List<Long> clients, Duration linger)
       throws IOException {
-    settled.exceptionally(_ -> null).join(); // the earlier turn reports its own failure
+    settled.handle((_, _) -> 0).join(); // the earlier turn reports its own failure
     Map<Long, Long> serversBefore = cpuNanos(pids.get());
     long readBefore = readBytes();
     Map<Long, Long> clientsBefore = cpuNanos(clients);

@@ -74,7 +74,9 @@ final class EtcdSession implements Session {
                       ClusterGrpc.getServiceDescriptor(),
                       MaintenanceGrpc.getServiceDescriptor())
                   .flatMap(service -> service.getMethods().stream()))
-          .collect(Collectors.toMap(MethodDescriptor::getBareMethodName, method -> method));
+          .collect(
+              Collectors.toMap(
+                  method -> Objects.requireNonNull(method.getBareMethodName()), method -> method));
 
   private static final int MAX_IN_FLIGHT = 128;
 

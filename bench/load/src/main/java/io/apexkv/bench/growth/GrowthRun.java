@@ -1,43 +1,29 @@
 package io.apexkv.bench.growth;
 
 import io.apexkv.bench.Figure;
-import io.apexkv.bench.etcd.ParallelCalls;
 import io.apexkv.bench.growth.CostMeter.Cost;
 import io.apexkv.bench.growth.Script.Section;
 import io.apexkv.bench.rivals.Rival;
-import io.apexkv.console.shell.Deadline;
 import io.apexkv.console.text.ProgressLine;
 import io.apexkv.console.text.StatusLine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToDoubleFunction;
 
 /** Plays scripts on small and large stores in turns, and collects the figures. */
 public final class GrowthRun {
 
-  private static final Duration TURN = Duration.ofMillis(40);
-  private static final Duration WARM_UP_TURN = Duration.ofMillis(100);
-  private static final Duration BYSTANDER_PAUSE = Duration.ofMillis(5);
-
-  /** A store skips further turns of an operation once its turns have taken this long per round. */
-  private static final double SLOW_TURN_MILLIS = 250;
-
-  /** A turn with fewer runs takes up to three times as long, so that idle time weighs less. */
-  private static final int MIN_RUNS = 10;
-
   private static final double BLOCK_KIB = 4;
 
   /**
+   * The sizes of all sections.
+   *
    * @param keys of the large data set
    * @param factor how many times smaller the small sizes are
    * @param scale multiplies all other sizes
@@ -75,18 +61,6 @@ public final class GrowthRun {
 
     int count(Script script) {
       return script.sections().stream().mapToInt(one -> operations(script, one).size()).sum();
-    }
-  }
-
-  /** One store's turns of an operation. */
-  private static final class Turns {
-    final List<CompletableFuture<Cost>> costs = new ArrayList<>();
-    CompletableFuture<Double> waitMillis = CompletableFuture.completedFuture(0.0);
-    double spentMillis;
-
-    double median(ToDoubleFunction<Cost> metric) {
-      return Figure.Pair.median(
-          costs.stream().map(CompletableFuture::join).mapToDouble(metric).toArray());
     }
   }
 
@@ -167,15 +141,16 @@ public final class GrowthRun {
         all.stream().filter(one -> isSetUp || plan.has(one.mode, script, section)).toList();
     Section base = script.sections().getFirst();
     show(isSetUp ? "preparing the stores" : "preparing " + operations.getFirst());
-    runUntimed(section, "first", stores);
+    Turns.runUntimed(section, "first", stores);
     if (section.has("disk") && usualWaitMillis.isEmpty()) {
-      warmUp(base, base, "usual", stores)
-          .forEach((store, turns) -> usualWaitMillis.put(store, turns.waitMillis.join()));
+      Turns.warmUp(base, base, "usual", stores)
+          .forEach(one -> usualWaitMillis.put(one.store, one.waitMillis()));
     }
     for (String operation : operations) {
       show(operation);
       try {
-        addFigures(section, operation, measure(base, section, operation, stores));
+        addFigures(
+            section, operation, Turns.measure(base, section, operation, stores, plan.rounds()));
       } catch (IOException | RuntimeException failed) {
         fail(operation, failed);
       }
@@ -184,7 +159,7 @@ public final class GrowthRun {
     for (Store store : stores) {
       store.disconnect();
     }
-    runUntimed(section, "last", stores);
+    Turns.runUntimed(section, "last", stores);
   }
 
   private void fail(String what, Exception failed) {
@@ -200,117 +175,9 @@ public final class GrowthRun {
     return !DriverSession.LANGUAGES.contains(client) || !absent.containsKey(client);
   }
 
-  /** Through the meter, so that the next turn waits for the background work. */
-  private static void runUntimed(Section section, String label, List<Store> stores)
-      throws IOException {
-    if (section.steps(label).isEmpty()) {
-      return;
-    }
-    ParallelCalls.perSecond(
-        Runtime.getRuntime().availableProcessors(),
-        stores.size(),
-        number -> {
-          Store store = stores.get(stores.size() - 1 - number); // a large one first
-          CostMeter.Work work =
-              () -> {
-                store.run(section, label, store.session(section));
-                return 1;
-              };
-          var _ = store.meter.measure(work, List.of(), section.usualLinger());
-        });
-  }
-
-  private Map<Store, Turns> measure(Section base, Section section, String name, List<Store> stores)
-      throws IOException {
-    Map<Store, Turns> turns = warmUp(base, section, name, stores);
-    turns.values().forEach(one -> one.spentMillis = 0);
-    for (int round = 0; round < (section.has("once") ? 1 : plan.rounds()); round++) {
-      List<Store> due = due(stores, turns, plan.rounds());
-      runUntimed(section, name + " each", due);
-      for (Store store : due) {
-        Turns own = Objects.requireNonNull(turns.get(store));
-        own.costs.add(turn(section, name, store, TURN, own));
-      }
-    }
-    return turns;
-  }
-
-  /** Two turns, or a slow one. The large stores have a bystander, whose last turn counts. */
-  private static Map<Store, Turns> warmUp(
-      Section base, Section section, String name, List<Store> stores) throws IOException {
-    Map<Store, Turns> turns = new LinkedHashMap<>();
-    stores.forEach(store -> turns.put(store, new Turns()));
-    for (int round = 0; round < (section.has("once") ? 1 : 2); round++) {
-      List<Store> due = due(stores, turns, 1);
-      runUntimed(section, name + " each", due);
-      for (Store store : due) {
-        Turns own = Objects.requireNonNull(turns.get(store));
-        AtomicReference<Deadline> end = new AtomicReference<>(Deadline.after(Duration.ofDays(1)));
-        if (store.isLarge && !store.isPeer() && (section.has("disk") || section.equals(base))) {
-          Session session = store.bystander(base);
-          own.waitMillis =
-              CompletableFuture.supplyAsync(
-                  () -> longestWaitMillis(base, store, session, end),
-                  Thread.ofPlatform().daemon()::start);
-        }
-        try {
-          var _ = turn(section, name, store, store.isPeer() ? TURN : WARM_UP_TURN, own);
-        } finally {
-          end.set(Deadline.after(section.has("once") ? section.linger() : Duration.ZERO));
-        }
-      }
-      turns.values().forEach(own -> own.waitMillis.join());
-    }
-    return turns;
-  }
-
-  private static List<Store> due(List<Store> stores, Map<Store, Turns> turns, int rounds) {
-    return stores.stream()
-        .filter(
-            one -> Objects.requireNonNull(turns.get(one)).spentMillis < rounds * SLOW_TURN_MILLIS)
-        .toList();
-  }
-
-  /** Repeats an operation for so long, unless each run needs its own preparation. */
-  private static CompletableFuture<Cost> turn(
-      Section section, String name, Store store, Duration length, Turns turns) throws IOException {
-    Session session = store.session(section);
-    boolean repeats = !section.has("once") && section.steps(name + " each").isEmpty();
-    CostMeter.Work work =
-        () -> {
-          long beganNanos = System.nanoTime();
-          int runs = 0;
-          do {
-            store.run(section, name, session);
-            runs++;
-          } while (repeats
-              && System.nanoTime() - beganNanos < length.toNanos() * (runs < MIN_RUNS ? 3 : 1));
-          turns.spentMillis += (System.nanoTime() - beganNanos) / 1e6;
-          return runs * store.usualCount(section, section.steps(name).getFirst());
-        };
-    return store.meter.measure(work, session.pids(), section.linger());
-  }
-
-  private static double longestWaitMillis(
-      Section base, Store store, Session session, AtomicReference<Deadline> end) {
-    long longest = 0;
-    do {
-      long sentNanos = System.nanoTime();
-      try {
-        store.run(base, "bystander", session);
-      } catch (IOException failed) {
-        throw new UncheckedIOException("the bystander's " + failed.getMessage(), failed);
-      }
-      longest = Math.max(longest, System.nanoTime() - sentNanos);
-      CostMeter.sleep(BYSTANDER_PAUSE);
-    } while (!end.get().hasPassed());
-    return longest / 1e6;
-  }
-
   /** The stores come in pairs, the small one first. The peer is the last pair. */
-  private void addFigures(Section section, String operation, Map<Store, Turns> turns) {
-    List<Store> stores = List.copyOf(turns.keySet());
-    List<Turns> all = List.copyOf(turns.values());
+  private void addFigures(Section section, String operation, List<Turns> all) {
+    List<Store> stores = all.stream().map(turns -> turns.store).toList();
     List<Figure> added = new ArrayList<>();
     for (int i = 0; i < stores.size() && !stores.get(i).isPeer(); i += 2) {
       Store store = stores.get(i + 1);
@@ -326,8 +193,7 @@ public final class GrowthRun {
         added.add(read.lowerIsBetter(name + "read", "small", "KiB"));
       }
       if (section.has("disk")) {
-        var wait =
-            new Figure.Pair(large.waitMillis.join(), usualWaitMillis.getOrDefault(store, 0.0));
+        var wait = new Figure.Pair(large.waitMillis(), usualWaitMillis.getOrDefault(store, 0.0));
         added.add(wait.lowerIsBetter(name + "wait", "usual", "ms"));
       }
       String peer = stores.getLast().mode;

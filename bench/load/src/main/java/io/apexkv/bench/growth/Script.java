@@ -29,6 +29,8 @@ import java.util.regex.Pattern;
  */
 public record Script(String name, List<Section> sections) {
 
+  static final String EACH = " each";
+
   private static final Pattern HEADER = Pattern.compile("\\[(\\S+) (?:(\\d+) )?(\\w+) ?(.*)]");
   private static final Pattern STEP =
       Pattern.compile("(?:([a-z -]+):)? +(\\S+) (.+) ([=~])> ?(.*)");
@@ -51,7 +53,7 @@ public record Script(String name, List<Section> sections) {
 
     public List<String> operations() {
       return steps.keySet().stream()
-          .filter(label -> !PHASES.contains(label) && !label.endsWith(" each"))
+          .filter(label -> !PHASES.contains(label) && !label.endsWith(EACH))
           .map(label -> prefix() + label)
           .toList();
     }

@@ -21,6 +21,7 @@ record GrowthTable(List<Row> rows) {
   static final String GROWTH = "CPU";
   static final String WAIT = "wait";
 
+  private static final String SIZE = ", size";
   private static final int MARKDOWN_BLOCKS = 3;
 
   /** A request has a fixed wait if it takes this long, and ten times its CPU time. */
@@ -52,7 +53,7 @@ record GrowthTable(List<Row> rows) {
   }
 
   static boolean fits(List<Figure> figures) {
-    return !figures.isEmpty() && figures.getFirst().name().endsWith(", size");
+    return !figures.isEmpty() && figures.getFirst().name().endsWith(SIZE);
   }
 
   static GrowthTable of(Collection<Figure> figures) {
