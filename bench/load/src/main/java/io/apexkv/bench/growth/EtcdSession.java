@@ -80,6 +80,9 @@ final class EtcdSession implements Session {
 
   private static final int MAX_IN_FLIGHT = 128;
 
+  /** An endpoint refuses a change of users while 32 are pending. */
+  private static final int MAX_USER_CALLS = 16;
+
   private final SoleMember member;
   private final Map<String, String> variables;
   private final EtcdConnection link;
@@ -101,10 +104,12 @@ final class EtcdSession implements Session {
   @Override
   public void send(Iterator<String> requests, String expected) throws IOException {
     int inFlight = 0;
+    int limit = MAX_IN_FLIGHT;
     answers = new LinkedBlockingQueue<>(); // without the late answers of a step that failed
     while (requests.hasNext() || inFlight > 0) {
-      if (requests.hasNext() && inFlight < MAX_IN_FLIGHT) {
+      if (requests.hasNext() && inFlight < limit) {
         String[] words = requests.next().split(" ", 2);
+        limit = words[0].matches("(User|Role).*") ? MAX_USER_CALLS : MAX_IN_FLIGHT;
         inFlight += begin(words[0], words.length > 1 ? words[1] : "") ? 1 : 0;
       } else {
         check(take(answers).messages(), expected);
