@@ -207,7 +207,7 @@ public final class KeyRequests implements CommandHandler {
       transaction.forbidOutgrowing();
     }
     if (!answers.refuses(request, transaction.bound(group.state().engine(), false))) {
-      propose(head, 0, ClientFrame.flags(frame, offset));
+      propose(group, head, 0, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth));
     }
   }
@@ -391,7 +391,7 @@ public final class KeyRequests implements CommandHandler {
         && !answers.refuses(
             request,
             group.resultQuota().admit(session, number, lowest, transaction.resultsBound()))) {
-      propose(frame, entry, ClientFrame.flags(frame, offset));
+      propose(group, frame, entry, ClientFrame.flags(frame, offset));
       group.writes().add(request, proposal, transaction.growth(growth).andSession(sessionBytes));
     }
   }
@@ -406,8 +406,11 @@ public final class KeyRequests implements CommandHandler {
             : LostKeys.errorOf(engine, frame, operation.keyOffset(), operation.keyLength()));
   }
 
-  private void propose(ByteBuffer commandHead, int offset, int frameFlags) {
+  private void propose(GroupService group, ByteBuffer commandHead, int offset, int frameFlags) {
     transaction.propose(commandHead, offset, proposal);
+    if (transaction.clauses().hasDates()) {
+      transaction.convertDates(group.gate().dateMillis());
+    }
     proposal.flags((frameFlags & ClientFrame.FLAG_NAMES_LEASES) == 0 ? 0 : EntryCodec.NAMES_LEASES);
   }
 
@@ -565,7 +568,10 @@ public final class KeyRequests implements CommandHandler {
 
   private Scope scopeOrRefuse(Request request, Clauses clauses) {
     if (clauses.secondGroup(placement) == 0) {
-      return Scope.ONE_PARTITION;
+      boolean isGated = clauses.hasDates() && !request.forwarded();
+      return isGated && answers.refuses(request, maps.refusal(FeatureGate.DATES))
+          ? Scope.REFUSED
+          : Scope.ONE_PARTITION;
     }
     return answers.refuses(request, crossPartitionProblem(clauses))
         ? Scope.REFUSED
@@ -574,6 +580,9 @@ public final class KeyRequests implements CommandHandler {
 
   /** The error for a transaction with keys of several partitions; null if it may run. */
   private @Nullable String crossPartitionProblem(Clauses clauses) {
+    if (clauses.hasDates()) {
+      return "UNSUPPORTED: a cross-partition transaction takes no dates; send a time to live";
+    }
     if (clauses.isReadOnly()) {
       return null; // the cluster's setting is about writes
     }

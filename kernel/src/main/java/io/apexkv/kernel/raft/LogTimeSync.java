@@ -40,6 +40,9 @@ public final class LogTimeSync {
   private static final long MAX_WAIT_NANOS = 5_000_000_000L;
   private static final long NOT_WAITING = Long.MAX_VALUE;
 
+  /** The step of {@link #dateOffsetMillis}, and the drift that it ignores. */
+  private static final long DATE_STEP_MILLIS = 16;
+
   private final NodeClock node;
   private final boolean isPartition;
   private final long waitNanos;
@@ -59,6 +62,7 @@ public final class LogTimeSync {
   /** Log time minus wall clock, as saved before this boot. */
   private long bootOffsetMillis = NodeClock.NO_OFFSET;
 
+  private long dateOffsetMillis;
   private boolean hasAnswers;
   private long waitsUntilNanos = NOT_WAITING;
 
@@ -95,6 +99,19 @@ public final class LogTimeSync {
       take(nowNanos, leaderTerm, nowMillis);
     }
     return nowMillis;
+  }
+
+  /**
+   * On the leader: the log time of a date, minus that date. Equal dates must get equal log times,
+   * so it changes only after a drift. It is rounded, so that the next leader likely has the same.
+   */
+  public long dateOffsetMillis(long nowNanos) {
+    long exactMillis = stamp(nowNanos, node.wallMillis()) - node.wallMillis();
+    if (Math.abs(exactMillis - dateOffsetMillis) > DATE_STEP_MILLIS) {
+      dateOffsetMillis =
+          Math.floorDiv(exactMillis + DATE_STEP_MILLIS / 2, DATE_STEP_MILLIS) * DATE_STEP_MILLIS;
+    }
+    return dateOffsetMillis;
   }
 
   // Across restarts.

@@ -273,6 +273,12 @@ public final class ProposalGate {
     return Verdict.APPENDED;
   }
 
+  /** The date that corresponds to the log time of an entry that is appended now. */
+  public long dateMillis() {
+    return raft.time().stamp(clock.nowNanos(), clock.wallMillis())
+        - raft.time().dateOffsetMillis(clock.nowNanos());
+  }
+
   private boolean propose(Proposal proposal) {
     long index = raft.propose(clock.nowNanos(), clock.wallMillis(), proposal);
     if (index > 0 && proposal.isWrite()) {

@@ -52,6 +52,7 @@ final class TransactionReads {
       Clauses clauses,
       MultiGet snapshot,
       long stateMillis,
+      long dateOffsetMillis,
       @Nullable ReadPage page) {}
 
   private final Knobs knobs;
@@ -105,14 +106,18 @@ final class TransactionReads {
     boolean isShort = reads.request(slot).command == ClientCommand.TXN;
     Clauses clauses = parse(slot, isShort ? shortClauses : Clauses.forBytes(reads.keyLength(slot)));
     int workBytes = clauses.count() * KEY_WORK_BYTES;
+    long offsetMillis =
+        clauses.hasDates() ? applier.raft().time().dateOffsetMillis(clock.nowNanos()) : 0;
     if (!MultiGet.mayWait(engine, clauses)) {
       ReadEvaluator evaluator = isShort ? shortEvaluator : new ReadEvaluator(clauses);
       return workBytes
-          + answer(slot, evaluator.evaluate(engine, null, stateMillis, maxResultBytes));
+          + answer(
+              slot, evaluator.evaluate(engine, null, stateMillis, offsetMillis, maxResultBytes));
     }
-    clauses = isShort ? parse(slot, new Clauses(clauses.count())) : clauses;
+    clauses = isShort ? parse(slot, new Clauses()) : clauses;
     MultiGet snapshot = MultiGet.ofSnapshot(engine, clauses, pool, maxResultBytes);
-    return workBytes + start(new Read(slot, engine, clauses, snapshot, stateMillis, null));
+    return workBytes
+        + start(new Read(slot, engine, clauses, snapshot, stateMillis, offsetMillis, null));
   }
 
   /** Like {@link #begin}, for a step of a cross-partition read. */
@@ -178,7 +183,8 @@ final class TransactionReads {
           + answer(slot, page.evaluate(engine, null, logTimeMillis, knobs, maxResultBytes));
     }
     MultiGet snapshot = MultiGet.ofSnapshot(engine, page.clauses(), pool, maxResultBytes);
-    return workBytes + start(new Read(slot, engine, page.clauses(), snapshot, logTimeMillis, page));
+    return workBytes
+        + start(new Read(slot, engine, page.clauses(), snapshot, logTimeMillis, 0, page));
   }
 
   private int start(Read read) {
@@ -262,7 +268,12 @@ final class TransactionReads {
     return read.snapshot.state() == MultiGet.State.TOO_LARGE
         ? null
         : new ReadEvaluator(read.clauses)
-            .evaluate(read.engine, read.snapshot, read.stateMillis, maxResultBytes);
+            .evaluate(
+                read.engine,
+                read.snapshot,
+                read.stateMillis,
+                read.dateOffsetMillis,
+                maxResultBytes);
   }
 
   private int answer(int slot, @Nullable ByteBuffer results) {

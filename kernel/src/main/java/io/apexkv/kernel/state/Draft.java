@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ExpiryCondition;
+import io.apexkv.kernel.wire.ExpiryDate;
 import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
@@ -53,6 +54,7 @@ final class Draft {
   private int failedClause;
   private long version;
   private long logTimeMillis;
+  private long dateOffsetMillis;
   private PendingTtlReset pendingReset = PendingTtlReset.NONE;
   private boolean isOutgrown;
 
@@ -109,6 +111,11 @@ final class Draft {
   void beginRead(long stateMillis, int maxResultBytes) {
     logTimeMillis = stateMillis;
     results.begin(maxResultBytes);
+  }
+
+  /** Sets what a read subtracts from an expiry time to get its {@link ExpiryDate}. */
+  void setDateOffset(long millis) {
+    dateOffsetMillis = millis;
   }
 
   /** Like {@link #take}, for a clause that only reads; its stored item is null if absent. */
@@ -445,9 +452,12 @@ final class Draft {
       return results.addNumber(current.changed(), current.fullLength());
     }
     long expiresAtMillis = reportedExpiry();
+    long number =
+        clauses.number(clause) == ExpiryDate.FLAG
+            ? ExpiryDate.FLAG + expiresAtMillis - dateOffsetMillis
+            : expiresAtMillis - logTimeMillis;
     return results.addNumber(
-        current.changed(),
-        expiresAtMillis == Items.NEVER ? ResultCodes.NO_EXPIRY : expiresAtMillis - logTimeMillis);
+        current.changed(), expiresAtMillis == Items.NEVER ? ResultCodes.NO_EXPIRY : number);
   }
 
   private boolean increment(Engine engine, int clause, boolean isPresent) {

@@ -24,9 +24,15 @@ public final class ReadEvaluator {
    *
    * @param snapshot the items; null if the engine has all keys in memory
    * @param stateMillis the state's log time, which decides whether a key has expired
+   * @param dateOffsetMillis the log time of a date, minus that date
    */
   public @Nullable ByteBuffer evaluate(
-      Engine engine, @Nullable MultiGet snapshot, long stateMillis, int maxBytes) {
+      Engine engine,
+      @Nullable MultiGet snapshot,
+      long stateMillis,
+      long dateOffsetMillis,
+      int maxBytes) {
+    draft.setDateOffset(dateOffsetMillis);
     draft.beginRead(stateMillis, maxBytes);
     boolean holds = true;
     for (int i = 0; i < clauses.count(); i++) {

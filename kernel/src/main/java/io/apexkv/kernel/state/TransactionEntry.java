@@ -13,6 +13,7 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.ExpiryDate;
 import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
@@ -438,5 +439,14 @@ public final class TransactionEntry {
     proposal
         .set(EntryCodec.COMMAND, payload, 0, end)
         .pad(LogEntry.OPERATION_PARTS + bodyBytes(), zeros);
+  }
+
+  /** After {@link #propose}: replaces each {@link ExpiryDate} by the time from the entry's date. */
+  public void convertDates(long nowMillis) {
+    for (int i = 0; i < clauses.count(); i++) {
+      payload.putLong(
+          LogEntry.OPERATION_PARTS + clauses.numberOffset(i) - clausesOffset,
+          ExpiryDate.relative(clauses.kind(i), clauses.number(i), nowMillis));
+    }
   }
 }

@@ -48,6 +48,7 @@ public final class Clauses {
   private static final int VALUE = 14;
 
   private final int maxCount;
+  private final boolean allowsDates;
   private int[] starts;
   private ClauseKind[] kinds;
 
@@ -58,18 +59,20 @@ public final class Clauses {
   private int count;
   private int leaseGuard;
   private boolean allowsLinks;
+  private boolean hasDates;
 
-  /** Room for {@link #MOST} clauses, which grows to {@link #MAX_SLICED}. */
+  /** Room for {@link #MOST} clauses, which grows to {@link #MAX_SLICED}. It allows dates. */
   public Clauses() {
-    this(MOST, MAX_SLICED);
+    this(MOST, MAX_SLICED, /* allowsDates= */ true);
   }
 
   /** Room for the clauses of a {@link LongTxn}. Such an instance is used only once. */
   public Clauses(int most) {
-    this(most, most);
+    this(most, most, /* allowsDates= */ false);
   }
 
-  private Clauses(int most, int maxCount) {
+  private Clauses(int most, int maxCount, boolean allowsDates) {
+    this.allowsDates = allowsDates;
     this.maxCount = maxCount;
     starts = new int[most];
     kinds = new ClauseKind[most];
@@ -119,6 +122,7 @@ public final class Clauses {
     buffer = source;
     count = 0;
     leaseGuard = -1;
+    hasDates = false;
     int end = offset + length;
     for (int at = offset; at < end; at = valueOffset(count) + valueLength(count++)) {
       if (count == maxCount) {
@@ -209,7 +213,10 @@ public final class Clauses {
     if (allowsLinks && kind == ClauseKind.PUT_LEASED && number(count) != 0) {
       return null;
     }
-    String problem = kind.numberProblem(number(count));
+    boolean isDate = allowsDates && ExpiryDate.isIn(kind, number(count));
+    hasDates |= isDate;
+    String problem =
+        kind.numberProblem(isDate ? ExpiryDate.relative(kind, number(count), 0) : number(count));
     return problem == null ? leaseProblem(kind) : malformed("is invalid; " + problem);
   }
 
@@ -249,6 +256,11 @@ public final class Clauses {
       }
     }
     return false;
+  }
+
+  /** Whether any clause has an {@link ExpiryDate}. */
+  public boolean hasDates() {
+    return hasDates;
   }
 
   /** Whether it has a LEASE, on which its PUT_LEASEDs depend. */

@@ -8,6 +8,7 @@ package io.apexkv.kernel.wire;
 public enum FeatureGate {
   LEASES_ACROSS(ClusterLevel.FIVE, "a lease or lock in a cross-partition transaction"),
   ATOMIC_SCANS(ClusterLevel.FIVE, "an atomic scan"),
+  DATES(ClusterLevel.FIVE, "a date in a transaction"),
   RELAYED_WATCHES(ClusterLevel.FIVE, "a watch without a replica"),
   DIRECTED_REQUESTS(ClusterLevel.FIVE, "a request for another server"),
   SMALL_GROUPS(ClusterLevel.FIVE, "a backup of a small partition from memory"),

@@ -13,6 +13,8 @@ import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ExpiryCondition;
+import io.apexkv.kernel.wire.ExpiryDate;
+import io.apexkv.kernel.wire.FeatureGate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +40,46 @@ final class ExpiryTest extends OneGroupFixture {
     assertEquals("THEN 2 2 2 absent", run("GET a; GET b; GET c; GET d"));
     assertTrue(run("EXPIRE a #0").endsWith("a time to live is 1 ms to 100 years, not 0 ms"));
     assertTrue(run("PUT a 1 #" + Long.MAX_VALUE).startsWith("MALFORMED: "));
+  }
+
+  @Test
+  void aDateKeepsItsLogTimeUntilTheClocksDrift() {
+    long date = ExpiryDate.FLAG + cluster.wallMillis() + 60_000;
+    String read = "TTL a #" + ExpiryDate.FLAG;
+    String ifOther =
+        "EXPIRE_IF a #" + ExpiryCondition.of(ExpiryCondition.ALWAYS - ExpiryCondition.SAME, date);
+    run("PUT a 1 #" + date);
+    for (int i = 0; i < 3; i++) {
+      assertEquals("THEN absent", run(ifOther));
+      assertEquals("THEN #" + date, run(read));
+      cluster.wallAheadMillis += 2;
+      cluster.run(7);
+    }
+    cluster.kill(leader);
+    leader = cluster.electAnother(1, leader);
+    client = new MiniClient(cluster, leader, 2);
+    assertEquals("THEN absent", run(ifOther));
+
+    cluster.wallAheadMillis += 30_000;
+    assertEquals("THEN done", run(ifOther));
+    assertEquals("THEN #" + date, run(read));
+    long leftMillis = date - ExpiryDate.FLAG - cluster.wallMillis();
+    cluster.run((int) leftMillis - 50);
+    assertEquals("THEN 1", run("GET a"));
+    cluster.run(100);
+    assertEquals("THEN absent", run("GET a"));
+  }
+
+  @Test
+  void aDateNeedsLevel5AndOnePartition() {
+    String put = " 1 #" + (ExpiryDate.FLAG + 1);
+    use(RollingUpgradeTest.released(3, 1));
+    cluster.run(1_000);
+    assertEquals(FeatureGate.DATES.refusal(), run("PUT a" + put));
+    use(new MiniCluster(3, 2));
+    cluster.run(4_000);
+    String across = "PUT " + cluster.keyOf(1, "a") + put + "; DEL " + cluster.keyOf(2, "b");
+    assertTrue(run(across).startsWith("UNSUPPORTED: "));
   }
 
   @Test

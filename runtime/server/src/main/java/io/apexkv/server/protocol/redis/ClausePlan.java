@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ExpiryDate;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
@@ -36,6 +37,10 @@ final class ClausePlan {
     int section;
     ClauseKind kind = ClauseKind.GET;
     long number;
+
+    /** The number with its {@link ExpiryDate}, for a leader that converts dates; else 0. */
+    long datedNumber;
+
     RedisWords keys = NONE;
     int key;
     RedisWords values = NONE;
@@ -65,8 +70,8 @@ final class ClausePlan {
     }
 
     /** Writes it at an offset; returns the offset behind it. */
-    int put(ByteBuffer target, int offset) {
-      return put(target, offset, kind, number);
+    int put(ByteBuffer target, int offset, boolean isDated) {
+      return put(target, offset, kind, isDated ? datedNumber : number);
     }
 
     /** Writes it as a request for the value's length. */
@@ -132,6 +137,13 @@ final class ClausePlan {
   void then(ClauseKind kind, RedisWords words, int key, long number, int value) {
     add(Clauses.THEN, kind, words, key, number).value = value;
     operations++;
+  }
+
+  /** The same, if the number may have an {@link ExpiryDate}. */
+  void thenDated(
+      ClauseKind kind, RedisWords words, int key, long number, int value, long nowMillis) {
+    then(kind, words, key, ExpiryDate.relative(kind, number, nowMillis), value);
+    clauses[count - 1].datedNumber = ExpiryDate.isIn(kind, number) ? number : 0;
   }
 
   /** Adds an operation whose value is no word of the command. */
@@ -201,6 +213,7 @@ final class ClausePlan {
     clause.section = section;
     clause.kind = kind;
     clause.number = number;
+    clause.datedNumber = 0;
     clause.keys = words;
     clause.key = key;
     clause.values = words;
@@ -265,6 +278,11 @@ final class ClausePlan {
     return count <= Clauses.MOST && (count == 1 || bytes <= mostBytes);
   }
 
+  /** Whether it reads a date, which only a transaction without writes gets exactly. */
+  boolean readsDate() {
+    return clauses().stream().anyMatch(clause -> clause.datedNumber == ExpiryDate.FLAG);
+  }
+
   /** Whether it copies and returns only values that it has written itself, and these are short. */
   boolean usesOnlyOwnValues() {
     Set<ByteBuffer> replaced = new HashSet<>();
@@ -319,7 +337,7 @@ final class ClausePlan {
       for (int section = Clauses.IF; section <= Clauses.ELSE; section++) {
         for (int i = 0; i < count; i++) {
           if (clauses[i].section == section) {
-            frame.put(clauses[i], clauses[i].wantsLength);
+            frame.put(clauses[i], clauses[i].wantsLength, /* mayHaveDate= */ true);
           }
         }
       }

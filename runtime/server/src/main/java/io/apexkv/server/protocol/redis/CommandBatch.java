@@ -210,7 +210,8 @@ final class CommandBatch implements Errand {
   private boolean chain(RedisTransaction transaction, long group) {
     if (stalls >= MAX_STALLS
         || !transaction.planAtOnce(/* guesses= */ true)
-        || !transaction.unwatched().isEmpty()) {
+        || !transaction.unwatched().isEmpty()
+        || transaction.plan().readsDate()) {
       return false;
     }
     if (counter == null) {

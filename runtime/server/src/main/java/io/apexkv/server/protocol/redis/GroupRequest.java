@@ -126,7 +126,8 @@ final class GroupRequest implements Errand {
       int command = isReadTxn() ? ClientCommand.READ_TXN : ClientCommand.TXN;
       frame.begin(isLongRead ? ClientCommand.LONG_READ : command);
       for (Clause clause : clauses) {
-        frame.put(clause, clause.wantsLength || (isLongRead && clause.wantsPresence));
+        boolean asLength = clause.wantsLength || (isLongRead && clause.wantsPresence);
+        frame.put(clause, asLength, !isCrossPartition() && !isLongRead && !isReadTxn());
       }
     }
     conversation.request();

@@ -3,6 +3,7 @@ package io.apexkv.server.protocol.redis;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.ExpiryCondition;
+import io.apexkv.kernel.wire.ExpiryDate;
 import java.util.function.LongSupplier;
 
 /** Turns the commands about named keys into clauses. It allocates nothing, except for errors. */
@@ -217,7 +218,7 @@ final class KeyCommands {
     } else if (millis == OVER) {
       plan.then(ClauseKind.DEL, words, KEY);
     } else if (expiry != null) {
-      plan.then(ClauseKind.EXPIRE, words, KEY, millis, ClausePlan.NO_VALUE);
+      thenExpiring(ClauseKind.EXPIRE, words, millis, ClausePlan.NO_VALUE);
     }
     return ReplyForm.VALUE;
   }
@@ -237,8 +238,13 @@ final class KeyCommands {
     } else if (timeToLiveMillis == KEPT) {
       plan.then(ClauseKind.PUT_KEEP_TTL, words, KEY, 0, value);
     } else {
-      plan.then(ClauseKind.PUT, words, KEY, timeToLiveMillis, value);
+      thenExpiring(ClauseKind.PUT, words, timeToLiveMillis, value);
     }
+  }
+
+  private void thenExpiring(ClauseKind kind, RedisWords words, long number, int value) {
+    long nowMillis = ExpiryDate.isIn(kind, number) ? wallMillis.getAsLong() : 0;
+    plan.thenDated(kind, words, KEY, number, value, nowMillis);
   }
 
   private ReplyForm expire(RedisCommand command, RedisWords words, Expiry expiry) {
@@ -249,11 +255,11 @@ final class KeyCommands {
         throw RedisError.failed("after MULTI, NX, XX, GT and LT need a time in the future");
       }
       long number = ExpiryCondition.of(cases, millis == OVER ? 0 : millis);
-      plan.then(ClauseKind.EXPIRE_IF, words, KEY, number, ClausePlan.NO_VALUE);
+      thenExpiring(ClauseKind.EXPIRE_IF, words, number, ClausePlan.NO_VALUE);
     } else if (millis == OVER) {
       plan.then(ClauseKind.DEL, words, KEY);
     } else {
-      plan.then(ClauseKind.EXPIRE, words, KEY, millis, ClausePlan.NO_VALUE);
+      thenExpiring(ClauseKind.EXPIRE, words, millis, ClausePlan.NO_VALUE);
     }
     return ReplyForm.COUNT;
   }
@@ -265,7 +271,7 @@ final class KeyCommands {
     return timeToLive(command, time, expiry);
   }
 
-  /** In milliseconds, from 1; or {@link #OVER}. */
+  /** In milliseconds, from 1; or an {@link ExpiryDate}, or {@link #OVER}. */
   private long timeToLive(RedisCommand command, long time, Expiry expiry) {
     if (time > Long.MAX_VALUE / expiry.unitMillis || time < Long.MIN_VALUE / expiry.unitMillis) {
       throw invalidTime(command);
@@ -278,7 +284,7 @@ final class KeyCommands {
     if (until - from > ClauseKind.MOST_TIME_TO_LIVE_MILLIS) {
       throw invalidTime(command);
     }
-    return until - from;
+    return expiry.isDate ? ExpiryDate.FLAG + until : until;
   }
 
   static RedisError invalidTime(RedisCommand command) {

@@ -1,12 +1,13 @@
 package io.apexkv.server.protocol.redis;
 
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
-import io.apexkv.kernel.wire.ClientCommand;
 import java.util.ArrayDeque;
 
 /**
- * FLUSHALL: deletes the keys of a walk, page by page. Each gets a plain DEL, which a group accepts
- * also when its memory is full.
+ * FLUSHALL: deletes the keys of a walk, page by page. A short transaction of only DELs is accepted
+ * also when its group's memory is full.
  */
 final class KeyFlushing implements Errand {
 
@@ -14,7 +15,7 @@ final class KeyFlushing implements Errand {
   private static final int PAGE_BYTES = 96 << 10;
 
   /** Other clients' writes wait behind the deletions of one page. */
-  private static final int PAGE_KEYS = 256;
+  private static final int PAGE_KEYS = 1024;
 
   private final Conversation talk;
   private final KeyWalk walk;
@@ -37,7 +38,12 @@ final class KeyFlushing implements Errand {
   public boolean step() {
     if (!keys.isEmpty()) {
       hasDeleted = true;
-      talk.port.frame.begin(ClientCommand.DEL).putString(keys.removeFirst());
+      ClausePlan plan = talk.port.plan;
+      plan.beginAlone();
+      while (!keys.isEmpty() && plan.count() < Clauses.MOST) {
+        plan.then(ClauseKind.DEL, RedisWords.of(keys.removeFirst()), 0);
+      }
+      plan.build(talk.port.frame);
       talk.request();
       return true;
     }

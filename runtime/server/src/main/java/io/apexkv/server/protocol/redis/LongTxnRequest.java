@@ -96,7 +96,7 @@ final class LongTxnRequest implements Errand {
     int at = 0;
     long spaceBytes = 0;
     for (Clause clause : clauses) {
-      at = clause.put(encoded, at);
+      at = clause.put(encoded, at, /* isDated= */ false);
       spaceBytes += spaceFor(clause);
     }
     begin(Math.max(encodedBytes, spaceBytes));

@@ -26,7 +26,7 @@ public final class RedisPort {
   final InlineCommand inline = new InlineCommand();
   final ClausePlan plan;
   final KeyCommands keyCommands;
-  final RequestFrame frame = new RequestFrame();
+  final RequestFrame frame = new RequestFrame(() -> has(FeatureGate.DATES));
   final AnswerReader answer = new AnswerReader();
   final RespWriter out = new RespWriter();
   final ScanCursors cursors = new ScanCursors(random, ScanCursors.BYTES);

@@ -8,6 +8,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ScanRange;
 import io.apexkv.server.protocol.codec.Codec;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 
 /** Builds a request to the kernel. All connections share one. */
 final class RequestFrame {
@@ -23,10 +24,16 @@ final class RequestFrame {
 
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(PAYLOAD + MOST_PAYLOAD_BYTES);
 
+  private final BooleanSupplier allowsDates;
+
   private int command;
   private int flags;
   private int start;
   private int end;
+
+  RequestFrame(BooleanSupplier allowsDates) {
+    this.allowsDates = allowsDates;
+  }
 
   /** Whether a key can have this length. */
   static boolean isKey(int length) {
@@ -117,8 +124,9 @@ final class RequestFrame {
     end += length;
   }
 
-  void put(ClausePlan.Clause clause, boolean asLength) {
-    end = asLength ? clause.putLength(buffer, end) : clause.put(buffer, end);
+  void put(ClausePlan.Clause clause, boolean asLength, boolean mayHaveDate) {
+    boolean isDated = mayHaveDate && clause.datedNumber != 0 && allowsDates.getAsBoolean();
+    end = asLength ? clause.putLength(buffer, end) : clause.put(buffer, end, isDated);
   }
 
   /** Makes the whole request the operation of an IN_KEYSPACE. */

@@ -3,6 +3,7 @@ package io.apexkv.server.protocol.redis;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.ExpiryDate;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.util.Arrays;
 
@@ -139,14 +140,16 @@ final class ValueCommands {
   }
 
   private RedisReply expireTime(RedisWords words, long unitMillis) {
-    plan.then(ClauseKind.TTL, words, KEY);
+    plan.thenDated(ClauseKind.TTL, words, KEY, ExpiryDate.FLAG, ClausePlan.NO_VALUE, nowMillis);
     return (results, out) -> {
       if (!results.next() || !results.isFound()) {
         out.integer(NO_KEY);
       } else if (results.number() == ResultCodes.NO_EXPIRY) {
         out.integer(ResultCodes.NO_EXPIRY);
       } else {
-        out.integer((nowMillis + results.number() + unitMillis / 2) / unitMillis);
+        long number = results.number();
+        long date = number >= ExpiryDate.FLAG ? number - ExpiryDate.FLAG : nowMillis + number;
+        out.integer((date + unitMillis / 2) / unitMillis);
       }
     };
   }

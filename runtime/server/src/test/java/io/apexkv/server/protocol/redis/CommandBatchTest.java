@@ -227,6 +227,17 @@ class CommandBatchTest {
   }
 
   @Test
+  void flushallDeletesManyKeysInOneEntry() throws IOException {
+    client.pipeline(repeated("SET # 1", "{a}#"));
+    try (ApexClient own = ApexClient.connect("127.0.0.1:" + nodes.port(1))) {
+      long before = own.getItem("{a}" + (REPEATS - 1)).orElseThrow().version();
+      assertEquals(List.of("+OK", ":0"), client.pipeline(List.of("FLUSHALL", "DBSIZE")));
+      client.call("SET {a} 1");
+      assertTrue(own.getItem("{a}").orElseThrow().version() - before < REPEATS / 4);
+    }
+  }
+
+  @Test
   void anUnfinishedMultiGetsItsReplies() throws IOException {
     assertEquals(
         List.of("\"1\"", "+OK", "+QUEUED"),
