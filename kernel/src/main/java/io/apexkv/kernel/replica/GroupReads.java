@@ -139,8 +139,15 @@ public final class GroupReads implements Applier.Reads {
     return reads.add(request, hash, buffer, keyOffset, keyLength);
   }
 
-  /** Serves a read that needs no leader, before the next entry is applied. */
+  /**
+   * Serves a read that needs no leader, before the next entry is applied. An MVCC read does not
+   * wait for the end of a long entry either, because it sees only finished revisions.
+   */
   public void serveNext(int slot) {
+    if (reads.request(slot).isMvcc() && !raft.mayJump()) {
+      readAnswers.answer(slot, applier);
+      return;
+    }
     waiting.add(0, slot);
     raft.visitAgain();
   }

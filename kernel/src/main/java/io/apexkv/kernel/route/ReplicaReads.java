@@ -212,9 +212,9 @@ public final class ReplicaReads {
     underWay.remove(line.number);
     line.number = 0;
     line.refused = false;
-    if (line.firstIndex() != Long.MAX_VALUE) {
-      line.missedIndex = line.firstIndex();
-    }
+    // Without an index, the leader may be applying a long entry, which this replica has too.
+    long lastIndex = groups.get(line.group).raft().view().lastIndex();
+    line.missedIndex = line.firstIndex() == Long.MAX_VALUE ? lastIndex : line.firstIndex();
     while (!line.isEmpty()) {
       int slot = line.removeFirst();
       ByteBuffer withoutFlags = reads.frame(slot);

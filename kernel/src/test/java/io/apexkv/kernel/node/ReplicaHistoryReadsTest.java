@@ -96,8 +96,10 @@ final class ReplicaHistoryReadsTest {
     assertEquals(written, revision());
   }
 
-  @Test
-  void noFollowerFinishesALongDeletionWhileTheLeaderStillReadsBeforeIt() {
+  /**
+   * Fills the keyspace under a leader that needs many flushes to delete it. Returns the revision.
+   */
+  private long fillUnderSlowLeader(int keys) {
     MiniServer slow = cluster.elect(1);
     slow.config = slow.config.with(Knobs.DEFAULT.with(Knob.APPLY_BYTES, 512));
     do {
@@ -107,9 +109,36 @@ final class ReplicaHistoryReadsTest {
     follower = cluster.follower(1);
     reader = new MiniClient(cluster, follower, 2);
     long before = 0;
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < keys; i++) {
       before = history.write(put("k".repeat(500) + i, "", 0));
     }
+    return before;
+  }
+
+  @Test
+  void aLongDeletionDelaysNoStaleReadAndOnlyTheFirstReadOfAFollower() {
+    long before = fillUnderSlowLeader(800);
+    history.send(transact(MiniHistory.delete("", MiniHistory.ENDLESS)));
+    cluster.run(10);
+    send(READ);
+    assertRedirected();
+    send(READ);
+    cluster.step();
+    assertTrue(reader.hasAnswer());
+    assertRedirected();
+    reader = new MiniClient(cluster, cluster.elect(1), 3);
+    reader.send(
+        MiniHistory.command(READ),
+        ClientFrame.FLAG_STALE | ClientFrame.FLAG_REDIRECT,
+        history.payload(new Payload(), READ));
+    assertEquals(before, revision());
+    assertFalse(history.client.hasAnswer(), "the deletion continues");
+  }
+
+  @Test
+  void noFollowerFinishesALongDeletionWhileTheLeaderStillReadsBeforeIt() {
+    long before = fillUnderSlowLeader(100);
+    MiniServer slow = cluster.elect(1);
     send(changes("k".repeat(500) + 0, before + 1, 1000));
     cluster.run(10);
     history.send(transact(MiniHistory.delete("", MiniHistory.ENDLESS)));

@@ -103,6 +103,11 @@ public final class NodeConnection implements AutoCloseable {
     socket.getOutputStream().write(request.array());
   }
 
+  /** Sets the timeout of later responses. */
+  public void setTimeout(Duration timeout) throws IOException {
+    socket.setSoTimeout((int) timeout.toMillis());
+  }
+
   /** Waits for the answer to the command that was sent. */
   public AnswerFrame receive() throws IOException {
     ByteBuffer header = read(ClientFrame.HEADER_BYTES);

@@ -39,6 +39,9 @@ final class UserTableWriter {
   /** How long a change waits for a reachable node or endpoint that does not acknowledge it. */
   private static final Duration PROPAGATION = ClusterLink.POLL_INTERVAL.multipliedBy(2);
 
+  /** A paused node stays connected to its peers for seconds, and answers nothing. */
+  private static final Duration CONFIRM_TIMEOUT = PROPAGATION.plusMillis(100);
+
   private final ClusterLink link;
 
   /** Whether the nodes' ports are the peer ports of {@code as-etcd}. */
@@ -130,6 +133,7 @@ final class UserTableWriter {
     try {
       int own = nodes.describe().node();
       MapReport report = nodes.connection().map();
+      nodes.connection().setTimeout(CONFIRM_TIMEOUT);
       for (ServerRow server : report.map().servers()) {
         if (server.id() != own && !report.connected().contains(server.id())) {
           allNanos = graceNanos;
@@ -147,6 +151,7 @@ final class UserTableWriter {
           reachableNanos = Math.max(reachableNanos, System.nanoTime() - beganNanos + restNanos);
         }
       }
+      nodes.connection().setTimeout(LeaderPoller.RESPONSE_TIMEOUT);
     } catch (IOException unconfirmed) {
       nodes.close();
       reachableNanos = graceNanos;

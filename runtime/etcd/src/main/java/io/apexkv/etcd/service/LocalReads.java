@@ -23,7 +23,7 @@ final class LocalReads {
 
   private final BooleanSupplier isEnabled;
 
-  // The highest values in any response so far.
+  // The highest values in any response so far; 0 before the first linearizable one.
   private long revision;
   private long compactRevision;
 
@@ -34,17 +34,14 @@ final class LocalReads {
   /** Sends any request. The sender must run its completions on the thread that calls this. */
   void submit(
       HistorySender sender, ClientRequest request, boolean isSerializable, Completion then) {
-    Completion completion =
-        outcome -> {
-          note(outcome);
-          then.completed(outcome);
-        };
+    Completion completion = noting(request.readFrom() == ReadFrom.STALE, then);
     if (request.isWrite() || request.readFrom() != ReadFrom.LEADER || !isEnabled.getAsBoolean()) {
       sender.submit(request, completion);
       return;
     }
     ClientRequest linearizable = request.atAnyReplica();
-    if (linearizable.readFrom() == ReadFrom.LEADER || !(isSerializable || isLaterPage(request))) {
+    if (linearizable.readFrom() == ReadFrom.LEADER
+        || !((isSerializable && revision > 0) || isLaterPage(request))) {
       sender.submit(linearizable, completion);
       return;
     }
@@ -58,9 +55,19 @@ final class LocalReads {
               && isBehind(page, minRevision, minCompactRevision)) {
             sender.submit(linearizable, completion);
           } else {
-            completion.completed(outcome);
+            noting(/* isStale= */ true, then).completed(outcome);
           }
         });
+  }
+
+  /** Only a linearizable response covers what this member has returned before its restart. */
+  private Completion noting(boolean isStale, Completion then) {
+    return outcome -> {
+      if (!isStale || revision > 0) {
+        note(outcome);
+      }
+      then.completed(outcome);
+    };
   }
 
   private void note(Outcome outcome) {

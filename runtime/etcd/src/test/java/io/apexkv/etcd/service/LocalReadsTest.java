@@ -91,4 +91,15 @@ class LocalReadsTest {
     range(true);
     answer(LEADER, RevisionAnswer.OK, 1, 0);
   }
+
+  @Test
+  void theFirstSerializableReadOfAProcessIsLinearizable() {
+    calls(false).streamAgain(ALL, 5, _ -> {}, CallerAuthorizer.ignoreResult());
+    answer(STALE, RevisionAnswer.OK, 5, 0);
+    range(true);
+    answer(ANY_REPLICA, RevisionAnswer.OK, 9, 0);
+    range(true);
+    answer(STALE, RevisionAnswer.OK, 9, 0);
+    assertEquals(List.of(9L, 9L), revisions);
+  }
 }
