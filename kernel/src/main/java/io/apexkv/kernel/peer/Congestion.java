@@ -22,6 +22,9 @@ final class Congestion {
   /** The most time that one byte accounts for. */
   private static final long NANOS_PER_BYTE = 1_000_000_000L / (32 << 10);
 
+  /** A link that carries this much in an election timeout empties any queue in time. */
+  private static final int FAST_BYTES_IN_TIMEOUT = 32 << 20;
+
   private static final int REPORTS_IN_TIMEOUT = 8;
 
   /** When congestion was last seen here, or reported by the peer. A PING left then. */
@@ -29,6 +32,10 @@ final class Congestion {
 
   /** When the peer last reported congestion on another connection, for which it is a relay. */
   long relayedNanos = NEVER;
+
+  // The first and the last of the peer's latest reports in a row.
+  private long firstReportNanos;
+  private long lastReportNanos = NEVER;
 
   /** By how much the busy time exceeds the idle time, as of {@link #receivedNanos}. */
   private long excessNanos;
@@ -44,13 +51,29 @@ final class Congestion {
 
   /** Takes {@link io.apexkv.kernel.Inputs#receiving}. Returns whether a report is due. */
   boolean received(long nowNanos, int bytes, long nanos, long electionTimeoutNanos) {
-    long busyNanos = Math.min(nanos, bytes * NANOS_PER_BYTE);
+    boolean isFast = nanos < bytes * electionTimeoutNanos / FAST_BYTES_IN_TIMEOUT;
+    long busyNanos = isFast ? 0 : Math.min(nanos, bytes * NANOS_PER_BYTE);
     excessNanos -= Math.clamp(nowNanos - nanos - receivedNanos, 0, excessNanos);
     excessNanos = Math.max(0, excessNanos + busyNanos - (nanos - busyNanos));
     receivedNanos = nowNanos;
     boolean isDue = excessNanos >= electionTimeoutNanos / REPORTS_IN_TIMEOUT;
     excessNanos = isDue ? 0 : excessNanos;
     return isDue;
+  }
+
+  /** The peer has reported that this node's frames arrive slowly. */
+  void reported(long nowNanos, long electionTimeoutNanos) {
+    if (backlogNanos(nowNanos, electionTimeoutNanos) < 0) {
+      firstReportNanos = nowNanos;
+    }
+    lastReportNanos = nowNanos;
+  }
+
+  /** For how long the peer has been reporting that; negative if it has stopped. */
+  long backlogNanos(long nowNanos, long electionTimeoutNanos) {
+    return nowNanos < lastReportNanos + electionTimeoutNanos / 2
+        ? lastReportNanos - firstReportNanos
+        : -1;
   }
 
   /** Takes the token of a PONG, which is the time of its PING unless a tunnel has sent that. */

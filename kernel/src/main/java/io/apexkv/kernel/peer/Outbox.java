@@ -302,6 +302,11 @@ public final class Outbox {
         postpone(peer, sinceNanos, timeoutNanos, /* isOneTrip= */ false));
   }
 
+  /** For how long frames to a peer have been queuing on a slow link; negative if they do not. */
+  public long backlogNanos(long nowNanos, int peer, long electionTimeoutNanos) {
+    return congestion(peer).backlogNanos(nowNanos, electionTimeoutNanos);
+  }
+
   private long postpone(int peer, long sinceNanos, long timeoutNanos, boolean isOneTrip) {
     long untilNanos = Congestion.NEVER;
     for (int i = 0; i < peers.length; i++) {

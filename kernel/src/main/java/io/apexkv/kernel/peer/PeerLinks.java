@@ -289,6 +289,7 @@ public final class PeerLinks implements PeerReceiver {
   private void onPing(long nowNanos, int peer, RelayHeader header) {
     sendProbe(RelayHeader.PONG, peer, header.originToken());
     if (header.received() == RelayHeader.CONGESTED && outbox.isDirect(peer)) {
+      outbox.congestion(peer).reported(nowNanos, timing.electionTimeoutNanos());
       congested(nowNanos, peer, 0);
     } else if (header.received() == RelayHeader.RELAY_CONGESTED && outbox.isDirect(peer)) {
       outbox.congestion(peer).relayedNanos = nowNanos;

@@ -3,7 +3,6 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Check;
-import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.quorum.storage.RegisterOp;
 import io.apexkv.kernel.quorum.storage.Stamp;
 
@@ -50,7 +49,7 @@ final class CallPlan {
     long copies = lists.copies(partition) & lists.reachable;
     long standIns = call.standIns.answered;
     if (mayStandIn(call, lists)) {
-      boolean isOverdue = isOverdue(call.runsSinceNanos);
+      boolean isOverdue = isOverdue(call, lists, call.runsSinceNanos);
       long trusted = call.copies.answered | call.rejecting | (isOverdue ? 0 : copies);
       // A stand-in can be overdue too.
       int spare = isOverdue && ageNanos >= 2 * timing.overdueNanos() ? 1 : 0;
@@ -84,8 +83,17 @@ final class CallPlan {
             || Stamp.isAhead(call.time, stamps.millis()));
   }
 
-  boolean isOverdue(long sinceNanos) {
-    return out.isOverdue(clock.nowNanos(), Outbox.ANY_PEER, sinceNanos, timing.overdueNanos());
+  /** A call is not overdue while a missing answer may be waiting on a slow link. */
+  boolean isOverdue(QuorumCall call, PreferenceLists lists, long sinceNanos) {
+    boolean isOverdue = clock.nowNanos() - sinceNanos >= timing.overdueNanos();
+    long missing =
+        (call.copies.asked & ~call.copies.answered)
+            | (call.standIns.asked & ~call.standIns.answered);
+    for (; isOverdue && missing != 0; missing &= missing - 1) {
+      int server = lists.servers().get(Long.numberOfTrailingZeros(missing)).id();
+      isOverdue = out.isOverdue(clock.nowNanos(), server, sinceNanos, timing.overdueNanos());
+    }
+    return isOverdue;
   }
 
   private static boolean mayStandIn(QuorumCall call, PreferenceLists lists) {
@@ -99,7 +107,7 @@ final class CallPlan {
       call.retryAtNanos = clock.nowNanos() + Math.min(ageNanos, timing.overdueNanos()) + 1;
       again |= call.copies.refused | call.standIns.refused;
     }
-    if (isOverdue(call.askedNanos)) {
+    if (isOverdue(call, lists, call.askedNanos)) {
       call.askedNanos = clock.nowNanos();
       again |= ~lists.self; // its own log loses nothing
     }

@@ -327,7 +327,7 @@ final class Coordinator implements Copies.AnswerSink {
       return;
     }
     boolean isHopeless = plan.ask(call, lists) ? isRejected(call, lists) : isHopeless(call, lists);
-    boolean isLate = isHopeless || plan.isOverdue(call.runsSinceNanos);
+    boolean isLate = isHopeless || plan.isOverdue(call, lists, call.runsSinceNanos);
     if (isLate && call.kind == RegisterOp.Kind.REPAIR && lists.keyspace.settings().isSloppy()) {
       succeed(call, true);
     } else if (isHopeless

@@ -4,10 +4,12 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.peer.Outbox;
 
 /**
  * A leader hands its group over to a follower (thesis, 3.10): because a client asks or the map
- * wants it, because its node stops, or because it is {@linkplain Reluctance reluctant}.
+ * wants it, because its node stops, because its links stay slow, or because it is {@linkplain
+ * Reluctance reluctant}.
  *
  * <pre>
  * from              event                                                  to
@@ -50,6 +52,10 @@ public final class LeadershipTransfer {
   /** Election timeouts after a failure before the leader tries again by itself. */
   private static final int OWN_REST_TIMEOUTS = 4;
 
+  /** Election timeouts for which writes may queue on the links to a majority. */
+  private static final int BACKLOG_TIMEOUTS = 6;
+
+  private final Outbox outbox;
   private final GroupView view;
   private final Replicas replicas;
   private final Standing standing;
@@ -72,6 +78,9 @@ public final class LeadershipTransfer {
   /** Whether peers have reserved keys. Their requests would fail at the next leader. */
   private boolean isReserved;
 
+  /** When it began, if slow links are its reason; else {@link Long#MIN_VALUE}. */
+  private long drainsSinceNanos = Long.MIN_VALUE;
+
   private long failsAtNanos;
   private long failedNanos = Long.MIN_VALUE;
 
@@ -93,6 +102,7 @@ public final class LeadershipTransfer {
     this.readIndex = readIndex;
     this.successors = successors;
     listener = node.listener();
+    outbox = node.outbox();
     timeoutNanos = node.config().timing().electionTimeoutNanos();
   }
 
@@ -188,6 +198,13 @@ public final class LeadershipTransfer {
           hasRested || (best != null && best.health.takeoverFailedNanos() < leavesSinceNanos)
               ? best
               : null;
+      if (target == null && hasRested && hasSlowLinks(nowNanos)) {
+        target = successors.best(nowNanos, RoomLevel.SHORT);
+        if (target != null) {
+          drainsSinceNanos = nowNanos;
+          standing.reluctance().setSlow(nowNanos);
+        }
+      }
     }
     if (target != null) {
       listener.trace(Trace.HANDS_OVER, view.group(), view.term(), target.node());
@@ -196,6 +213,21 @@ public final class LeadershipTransfer {
       moveTo(State.CATCHING_UP);
       failsAtNanos = nowNanos + timeoutNanos;
     }
+  }
+
+  /**
+   * Whether several entries wait for slow links, and a majority could do without this replica. A
+   * former slow leader is not ready, so a cluster whose links are all slow keeps the next one.
+   */
+  private boolean hasSlowLinks(long nowNanos) {
+    int slow = 0;
+    for (Replica follower : replicas.followers()) {
+      long nanos = outbox.backlogNanos(nowNanos, follower.node(), timeoutNanos);
+      slow += follower.isVoter() && nanos >= BACKLOG_TIMEOUTS * timeoutNanos ? 1 : 0;
+    }
+    return 2 * slow >= replicas.voters().size()
+        && view.lastIndex() - view.commitIndex() > 1
+        && successors.areMajority(nowNanos);
   }
 
   /** This replica cannot go on leading. */
@@ -263,6 +295,11 @@ public final class LeadershipTransfer {
 
   void onTime(long nowNanos) {
     Replica to = target;
+    if (to != null && successors.isReady(nowNanos, to)) {
+      failsAtNanos =
+          Math.max(
+              failsAtNanos, outbox.requestDeadlineNanos(to.node(), drainsSinceNanos, timeoutNanos));
+    }
     if (to != null && !isReserved && nowNanos >= failsAtNanos) {
       listener.trace(Trace.HAND_OVER_FAILED, view.group(), view.term(), to.node());
       failedNanos = nowNanos;
@@ -276,6 +313,7 @@ public final class LeadershipTransfer {
   void end() {
     asked = null;
     target = null;
+    drainsSinceNanos = Long.MIN_VALUE;
     moveTo(State.IDLE);
   }
 

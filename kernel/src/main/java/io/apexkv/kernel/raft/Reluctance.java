@@ -21,12 +21,19 @@ final class Reluctance {
   /** How many election timeouts longer than others it waits: it campaigns after eight. */
   private static final int MORE_TIMEOUTS = 7;
 
+  private static final long FIRST_SLOW_NANOS = 60_000_000_000L;
+
   private final DiskRoom disk;
   private final NodeMemory memory;
   private boolean loading;
   private boolean stopping;
   private boolean stateLost;
   private boolean blocked;
+
+  // After leading on slow links, it takes over no group for 1, 2, 4 and then 8 minutes.
+  private boolean wasSlow;
+  private long slowUntilNanos = Long.MIN_VALUE;
+  private long nextSlowNanos = FIRST_SLOW_NANOS;
 
   Reluctance(DiskRoom disk, NodeMemory memory) {
     this.memory = memory;
@@ -63,6 +70,19 @@ final class Reluctance {
     stopping = true;
   }
 
+  /** It hands over, because its links are slow. */
+  void setSlow(long nowNanos) {
+    wasSlow = true;
+    if (nowNanos >= slowUntilNanos) {
+      slowUntilNanos = nowNanos + nextSlowNanos;
+      nextSlowNanos = Math.min(2 * nextSlowNanos, 8 * FIRST_SLOW_NANOS);
+    }
+  }
+
+  void heardLeader(long nowNanos) {
+    wasSlow &= nowNanos < slowUntilNanos;
+  }
+
   boolean diskHangs() {
     return disk.hangs();
   }
@@ -86,7 +106,7 @@ final class Reluctance {
 
   /** Whether a leader may hand over to it. With a full disk it may still be the better one. */
   boolean canTakeOver() {
-    return !memory.overflows && !loading && !blocked && !stopping && !disk.hangs();
+    return !memory.overflows && !loading && !blocked && !stopping && !disk.hangs() && !wasSlow;
   }
 
   /**

@@ -300,6 +300,7 @@ final class Standing {
   /** It has heard the leader that it follows, and begins its {@linkplain #waitNanos wait} anew. */
   private void heardLeader(long nowNanos, long waitNanos) {
     leaderHeardNanos = nowNanos;
+    reluctance.heardLeader(nowNanos);
     electionAtNanos = draining ? TimerQueue.NONE : nowNanos + waitNanos;
   }
 

@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import static io.apexkv.kernel.node.MiniCluster.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Principal;
@@ -20,10 +21,14 @@ final class SlowLinkTest {
   private final long term = leader.kernel.view(1).term();
 
   private void receive(int bytesPerMilli, int millis) {
+    receiveFrom(leader, bytesPerMilli, millis);
+  }
+
+  private void receiveFrom(MiniServer sender, int bytesPerMilli, int millis) {
     for (int i = 0; i < millis; i++) {
       for (MiniServer server : cluster.servers) {
-        if (server != leader) {
-          server.kernel.receiving(cluster.now, leader.node, bytesPerMilli, MILLI);
+        if (server != sender) {
+          server.kernel.receiving(cluster.now, sender.node, bytesPerMilli, MILLI);
         }
       }
       cluster.step();
@@ -55,6 +60,38 @@ final class SlowLinkTest {
             sender == leader.node || PeerFrame.kind(frame, 0) == PeerFrame.RELAY ? 0 : 1;
     receive(FAST_BYTES, 20 * TIMEOUT_MILLIS);
     assertEquals(0, leader.traced("QUORUM_LOST"));
+  }
+
+  /** The writes need twelve election timeouts to reach the followers. */
+  private MiniClient writeSlowly(MiniServer at, int writes) {
+    MiniClient client = new MiniClient(cluster, at, 1);
+    cluster.lose(PeerFrame.APPEND);
+    for (int i = 0; i < writes; i++) {
+      client.put("k" + i, "v");
+    }
+    receiveFrom(at, FAST_BYTES, 12 * TIMEOUT_MILLIS);
+    cluster.healAll();
+    cluster.run(3 * TIMEOUT_MILLIS);
+    return client;
+  }
+
+  @Test
+  void aLeaderWhoseWritesKeepQueuingHandsOverButItsSlowSuccessorStays() {
+    MiniClient client = writeSlowly(leader, 2);
+    assertEquals("OK", client.text());
+    assertEquals("OK", client.text());
+    assertEquals(0, leader.traced("HAND_OVER_FAILED"));
+    MiniServer next = cluster.elect(1);
+    assertNotSame(leader, next);
+    writeSlowly(next, 2);
+    cluster.run(30_000);
+    assertEquals(term + 1, next.kernel.view(1).term());
+  }
+
+  @Test
+  void oneSlowValueIsNoReasonToHandOver() {
+    assertEquals("OK", writeSlowly(leader, 1).text());
+    assertFalse(hadElection());
   }
 
   @Test

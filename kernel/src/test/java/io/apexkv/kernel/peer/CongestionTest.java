@@ -28,7 +28,12 @@ class CongestionTest {
 
   @Test
   void aFastLinkThatSplitsLargeFramesIsNotCongested() {
-    assertEquals(0, receive(1 << 20, 4 * MILLI, 10 * MILLI));
+    assertEquals(0, receive(1 << 16, 4 * MILLI, 10 * MILLI));
+  }
+
+  @Test
+  void aSaturatedFastLinkIsNotCongested() {
+    assertEquals(0, receive(1 << 20, 10 * MILLI, 10 * MILLI));
   }
 
   @Test
