@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Connection;
 import io.apexkv.kernel.clients.ForwardLink;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
@@ -185,9 +186,9 @@ public final class Forwards implements RequestRerouter {
     boolean leadsNot = error == ErrorWord.NO_LEADER || error == ErrorWord.STOPPING;
     if (leadsNot
         || (forward.read
-            && !forward.request.isStreamed
             && error == ErrorWord.BUSY
-            && !ErrorCause.KEY_BLOCKED.matches(ClientFrame.textOf(frame, offset, length)))) {
+            && !ErrorCause.KEY_BLOCKED.matches(ClientFrame.textOf(frame, offset, length))
+            && (!forward.request.isStreamed || stopsStreamAt(forward.request)))) {
       forward.refused = true;
       forward.hadNoRoom = !leadsNot;
       line.refuses |= leadsNot;
@@ -201,6 +202,16 @@ public final class Forwards implements RequestRerouter {
     line.lateAnswerBytes = forward.hadNoRoom ? length : line.lateAnswerBytes;
     release(forward);
     dropAnswered(line);
+  }
+
+  /** Makes later requests wait for a streamed read's answer; false if one is sent already. */
+  private boolean stopsStreamAt(Request read) {
+    Connection connection = admission.connection(read.origin);
+    if (connection == null || connection.lastWrite > read.answerNumber) {
+      return false;
+    }
+    connection.lastWrite = -1;
+    return true;
   }
 
   private static @Nullable ErrorWord error(ByteBuffer answer, int offset, int length) {

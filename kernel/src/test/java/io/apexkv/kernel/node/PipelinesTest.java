@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.backup.LeaderPosition;
+import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -343,6 +345,33 @@ final class PipelinesTest {
       assertEquals("", reader.text().replace(large, ""), "answer " + i);
     }
     assertTrue(cluster.now - began > Timing.LATE_ANSWER_NANOS, "the reads were slow");
+  }
+
+  @Test
+  void onlyTheLastStreamedReadIsRepeatedAfterBusy() {
+    Limits limits = Configs.SMALL.but().pendingBytes(64 << 10).connectionBytes(64 << 10).build();
+    cluster = MiniCluster.elected(3, 1, limits);
+    cluster.run(4_000);
+    MiniServer leader = cluster.elect(1);
+    int origin = cluster.follower(1).node;
+    cluster.holdDisks(true);
+    MiniClient filler = connect(6 - origin - leader.node);
+    for (int bytes = 4_096; bytes >= 1; bytes /= 16) {
+      for (int i = 0; i < 32; i++) {
+        filler.put("k", "v".repeat(bytes));
+      }
+    }
+    cluster.run(5);
+    String key = "k".repeat(1_000);
+    MiniClient client = connect(origin);
+    get(client, key);
+    get(client, key);
+    assertBegins("BUSY: ", client.text());
+    cluster.run(5);
+    client.send(ClientCommand.PUT, IN_ORDER, new Payload().string(key).string("later"));
+    cluster.run(5);
+    cluster.holdDisks(false);
+    assertEquals(List.of("NOT_FOUND", "OK"), List.of(client.text(), client.text()));
   }
 
   @Test
