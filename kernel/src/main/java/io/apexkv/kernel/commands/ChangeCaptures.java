@@ -16,7 +16,6 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.ResidentKeys;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
@@ -139,14 +138,15 @@ final class ChangeCaptures {
     long itemBytes = engine.bytes() + engine.size() * Items.HEADER_BYTES;
     int payloadBytes = (int) itemBytes + Long.BYTES + Integer.BYTES;
     if (itemBytes >= maxBytes
-        || engine.diskTier() != null
         || group.state().isChanging()
         || !answers.hasRoom(request, ClientFrame.HEADER_BYTES + payloadBytes)) {
       return false;
     }
     ByteBuffer payload = ByteBuffer.allocate(payloadBytes).putLong(group.version());
-    ResidentKeys.forEachItem(
-        engine, item -> payload.put(item.buffer().slice(item.item(), item.itemBytes())));
+    if (!engine.tryVisitAll(
+        item -> payload.put(item.buffer().slice(item.item(), item.itemBytes())))) {
+      return false;
+    }
     payload.putInt(new Crc().begin().add(payload, 0, payload.position()).value());
     Check.that(!payload.hasRemaining(), "a group in memory has all its items in the memtable");
     answers.whole(request, ClientAnswer.INDEX, payload.clear());

@@ -160,6 +160,15 @@ public interface Engine extends Keys, Snapshottable {
     }
   }
 
+  /** Visits all items, also hidden ones. If that needs the disk, visits none and returns false. */
+  default boolean tryVisitAll(Consumer<ValueRef> visitor) {
+    if (diskTier() != null) {
+      return false;
+    }
+    ResidentKeys.forEachItem(this, visitor);
+    return true;
+  }
+
   /** Retains the current tables; null while all keys are in memory. */
   default @Nullable TableSnapshot tableSnapshot() {
     DiskTier tables = diskTier();

@@ -86,6 +86,7 @@ final class BodyBuffer extends OutputStream {
   }
 
   @Override
+  @SuppressWarnings("MustBeClosedChecker") // removeFirst() closes the arena
   public void write(byte[] source, int offset, int length) {
     for (int done = 0, count; done < length; done += count) {
       if (pieces.isEmpty()) {

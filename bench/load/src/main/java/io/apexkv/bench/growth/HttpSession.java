@@ -31,7 +31,7 @@ final class HttpSession implements Session.Serial {
 
   @Override
   public String ask(List<String> words) throws IOException {
-    switch (words.getFirst()) {
+    return switch (words.getFirst()) {
       case "PAGE", "LIST" -> {
         long items = 0;
         for (String path = words.get(1); !path.isEmpty(); ) {
@@ -39,17 +39,15 @@ final class HttpSession implements Session.Serial {
           items += page.path("items").size();
           path = words.getFirst().equals("LIST") ? page.path("next").asString("") : "";
         }
-        return "#" + items;
+        yield "#" + items;
       }
       case "WATCH" -> {
         HttpURLConnection call = open(words.get(1));
         var stream = new BufferedReader(new InputStreamReader(call.getInputStream(), UTF_8));
         watches.put(call, stream);
-        return "#" + find(stream, "watching");
+        yield "#" + find(stream, "watching");
       }
-      case "NEXT" -> {
-        return "#" + watches.values().stream().mapToLong(one -> find(one, "\"kind\"")).sum();
-      }
+      case "NEXT" -> "#" + watches.values().stream().mapToLong(one -> find(one, "\"kind\"")).sum();
       default -> {
         HttpURLConnection call = open(words.get(1));
         call.setRequestMethod(words.getFirst());
@@ -57,9 +55,9 @@ final class HttpSession implements Session.Serial {
           call.setDoOutput(true);
           call.getOutputStream().write(words.get(2).getBytes(UTF_8));
         }
-        return (call.getResponseCode() + " " + body(call)).strip();
+        yield (call.getResponseCode() + " " + body(call)).strip();
       }
-    }
+    };
   }
 
   private static long find(BufferedReader stream, String text) {

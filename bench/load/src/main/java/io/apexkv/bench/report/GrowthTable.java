@@ -64,7 +64,7 @@ record GrowthTable(List<Row> rows) {
                     one -> one.name().split(" ", 2)[0], LinkedHashMap::new, Collectors.toList()));
     List<Row> rows = new ArrayList<>();
     byName.forEach((name, own) -> rows.add(new Row(name, own)));
-    rows.sort(Comparator.comparing(row -> group(row.name())));
+    rows.sort(Comparator.comparingInt(row -> group(row.name())));
     return new GrowthTable(rows);
   }
 

@@ -191,8 +191,7 @@ public final class ClusterLink implements ClusterAccess, AutoCloseable {
 
   @Override
   public CompletableFuture<Boolean> changeUsers(UnaryOperator<UserTable> change, Executor worker) {
-    return CompletableFuture.supplyAsync(() -> userWriter.change(change), worker)
-        .thenCompose(spread -> spread);
+    return CompletableFuture.completedFuture(change).thenComposeAsync(userWriter::change, worker);
   }
 
   @Override
