@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Request;
 import java.util.ArrayDeque;
+import java.util.function.ToLongFunction;
 
 /**
  * The forwards of one group, in the order in which their requests came: first those that were sent
@@ -105,6 +106,18 @@ final class ForwardLine {
   @Nullable
   ForwardedRequest first() {
     return sent.isEmpty() ? waiting.peekFirst() : sent.peekFirst();
+  }
+
+  /** The earliest of a time that each request has. */
+  long earliest(ToLongFunction<ForwardedRequest> nanos) {
+    long earliest = Long.MAX_VALUE;
+    for (ForwardedRequest each : sent) {
+      earliest = Math.min(earliest, nanos.applyAsLong(each));
+    }
+    for (ForwardedRequest each : waiting) {
+      earliest = Math.min(earliest, nanos.applyAsLong(each));
+    }
+    return earliest;
   }
 
   /** Takes off {@link #first}. */

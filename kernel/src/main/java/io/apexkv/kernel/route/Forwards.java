@@ -198,6 +198,7 @@ public final class Forwards implements RequestRerouter {
     admission.finish(forward.request);
     answers.frame(forward.request, frame, offset, length);
     forward.answered = true;
+    forward.answeredNanos = clock.nowNanos();
     line.hasTimedOut = false;
     line.lateAnswerBytes = forward.hadNoRoom ? length : line.lateAnswerBytes;
     release(forward);
@@ -323,9 +324,19 @@ public final class Forwards implements RequestRerouter {
     return deadline;
   }
 
-  private long deadlineNanos(ForwardLine line, ForwardedRequest forward) {
-    return admission.deadlineNanos(
-        forward.request, isReachable(line) ? line.leader : 0, patienceNanos);
+  /** A slow link postpones the first request's timeout only while no later request is held up. */
+  private long deadlineNanos(ForwardLine line, ForwardedRequest first) {
+    long usualNanos = admission.deadlineNanos(first.request, 0, patienceNanos);
+    if (clock.nowNanos() < usualNanos || !isReachable(line)) {
+      return usualNanos;
+    }
+    return usualNanos == admission.deadlineNanos(first.request, line.leader, patienceNanos)
+        ? usualNanos
+        : line.earliest(
+            each ->
+                each.answered
+                    ? each.answeredNanos + patienceNanos
+                    : admission.deadlineNanos(each.request, line.leader, patienceNanos));
   }
 
   private boolean isServedHere(ForwardLine line) {

@@ -110,6 +110,34 @@ final class SlowLinkTest {
     assertTrue(hadElection());
   }
 
+  private MiniClient redisWhoseRequestIsLost() {
+    MiniClient redis = MiniClient.ordered(cluster, follower, 2);
+    follower.kernel.identified(cluster.now, 2, new Principal(Principal.DEFAULT_USER, 0, 0, true));
+    cluster.lose(PeerFrame.FORWARD);
+    redis.put("l", "v");
+    receive(FAST_BYTES, 100);
+    return redis;
+  }
+
+  @Test
+  void aPostponedRequestDelaysNoTimeoutBehindIt() {
+    redisWhoseRequestIsLost();
+    MiniClient binary = MiniClient.ordered(cluster, follower, 1);
+    binary.put("k", "v");
+    receive(FAST_BYTES, 16 * TIMEOUT_MILLIS + 1);
+    assertTrue(binary.hasAnswer());
+    assertEquals(ForwardLossTest.LOST_WRITE, binary.text());
+  }
+
+  @Test
+  void aRequestThatALaterOneHasOvertakenIsNotPostponed() {
+    MiniClient redis = redisWhoseRequestIsLost();
+    cluster.healAll();
+    MiniClient.ordered(cluster, follower, 1).put("k", "v");
+    receive(FAST_BYTES, 17 * TIMEOUT_MILLIS);
+    assertTrue(redis.hasAnswer());
+  }
+
   @Test
   void onlyATranslatedRequestWaitsBeyondTheBinaryProtocolsTimeout() {
     MiniClient binary = MiniClient.ordered(cluster, follower, 1);
