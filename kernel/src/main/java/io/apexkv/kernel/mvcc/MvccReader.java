@@ -40,12 +40,17 @@ public final class MvccReader {
   private long gcRevision;
 
   MvccReader(
-      Engine engine, Knobs knobs, int pageBytes, KeyCountCache counts, BooleanSupplier isApplying) {
+      Engine engine,
+      Knobs knobs,
+      int pageBytes,
+      KeyCountCache counts,
+      ResponsePage.Lookups lookups,
+      BooleanSupplier isApplying) {
     this.isApplying = isApplying;
     metadata = new KeyspaceMetadata(engine);
     cursor = new KeyspaceCursor(engine, knobs);
     reader = new PointReader(engine);
-    page = new ResponsePage(metadata, engine, pageBytes, knobs);
+    page = new ResponsePage(metadata, engine, pageBytes, knobs, lookups);
     context = new ReadContext(cursor, reader, page);
     range =
         new RangeRead(

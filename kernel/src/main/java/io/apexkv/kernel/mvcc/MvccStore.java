@@ -40,6 +40,7 @@ public final class MvccStore {
   private final MvccMaintenance maintenance;
   private final Prefetcher prefetcher;
   private final KeyCountCache counts;
+  private final ResponsePage.Lookups lookups = new ResponsePage.Lookups();
   private final RevisionRequest request = new RevisionRequest();
   private boolean isApplying;
   private boolean isTransaction;
@@ -127,7 +128,7 @@ public final class MvccStore {
 
   /** Creates a reader whose pages have about {@code pageBytes}. */
   public MvccReader newReader(int pageBytes) {
-    return new MvccReader(engine, context.knobs, pageBytes, counts, this::isApplying);
+    return new MvccReader(engine, context.knobs, pageBytes, counts, lookups, this::isApplying);
   }
 
   /** Makes a read-only transaction run at the current revision, however late a reader takes it. */

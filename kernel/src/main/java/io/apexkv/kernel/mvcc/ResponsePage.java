@@ -21,6 +21,15 @@ final class ResponsePage {
   /** Values lie in revision order, so each may need a disk read. Batches make those cheap. */
   private static final int MAX_PENDING_PARTS = 256;
 
+  /** The lookups of all pages of a store. They share one batch, because other reads wait for it. */
+  static final class Lookups {
+    private int parts;
+
+    /** The pages that wait for parts. */
+    private int pages;
+  }
+
+  private final Lookups lookups;
   private final Knobs knobs;
   private final KeyspaceMetadata metadata;
   private final Engine engine;
@@ -39,7 +48,9 @@ final class ResponsePage {
   private int pendingParts;
   private boolean hasFailed;
 
-  ResponsePage(KeyspaceMetadata metadata, Engine engine, int maxBytes, Knobs knobs) {
+  ResponsePage(
+      KeyspaceMetadata metadata, Engine engine, int maxBytes, Knobs knobs, Lookups lookups) {
+    this.lookups = lookups;
     this.knobs = knobs;
     this.metadata = metadata;
     this.engine = engine;
@@ -53,7 +64,7 @@ final class ResponsePage {
     visits = 0;
     earlierVisits = 0;
     pageId++;
-    pendingParts = 0;
+    addPending(-pendingParts);
     hasFailed = false;
     setNumbers(0, 0);
   }
@@ -161,7 +172,8 @@ final class ResponsePage {
 
   /** A step that adds the row of a version. A value on disk arrives later. */
   boolean add(int kind, VersionHeader version, ByteRange text, boolean withValue) {
-    if (pendingParts >= MAX_PENDING_PARTS) {
+    if (pendingParts > 0
+        && Math.max(lookups.parts, pendingParts * lookups.pages) >= MAX_PENDING_PARTS) {
       return false;
     }
     int at = addRow(kind, version, text, withValue ? version.valueBytes : 0);
@@ -170,7 +182,8 @@ final class ResponsePage {
       int length = Math.min(metadata.partBytes, bytes.length() - at);
       long hash = key.part(metadata.id, version, part).hash(engine);
       if (engine.mayWait(hash, key.buffer(), 0, key.length())) {
-        pendingParts++;
+        lookups.parts++;
+        addPending(1);
         engine.read(
             key.buffer(), 0, key.length(), Long.MIN_VALUE, new Part(skip, at, length), pageId);
       } else {
@@ -178,6 +191,11 @@ final class ResponsePage {
       }
     }
     return true;
+  }
+
+  private void addPending(int parts) {
+    lookups.pages += Integer.signum(pendingParts + parts) - Integer.signum(pendingParts);
+    pendingParts += parts;
   }
 
   private void copy(@Nullable ValueRef part, int skip, int at, int length) {
@@ -202,8 +220,9 @@ final class ResponsePage {
 
     @Override
     public void found(int cookie, @Nullable ValueRef part) {
+      lookups.parts--;
       if (cookie == pageId) {
-        pendingParts--;
+        addPending(-1);
         copy(part, skip, at, length);
       }
     }

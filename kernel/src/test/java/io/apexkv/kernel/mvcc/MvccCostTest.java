@@ -147,6 +147,40 @@ final class MvccCostTest {
   }
 
   @Test
+  void concurrentRangesShareOneBatchOfLookups() {
+    int readers = 8;
+    fill(0, readers * BATCH, 1000, 0);
+    emptyCaches();
+    count("0");
+    List<MvccReader> open = new ArrayList<>();
+    for (int i = 0; i < readers; i++) {
+      open.add(start(MiniHistory.range(key(i * BATCH), key((i + 1) * BATCH), 0, 0)));
+    }
+    List<MvccReader> all = List.copyOf(open);
+    int[] peak = {0};
+
+    lsm.await(
+        () -> {
+          open.removeIf(reader -> reader.resume(0) == State.END);
+          int awaited = open.stream().mapToInt(MvccCostTest::awaitedValues).sum();
+          peak[0] = Math.max(peak[0], awaited);
+          return open.isEmpty();
+        });
+
+    assertTrue(peak[0] >= BATCH, peak[0] + " lookups");
+    assertAtMost(256 + readers, peak[0]);
+    all.forEach(reader -> assertEquals(BATCH, Reply.copyOf(reader.answer()).number()));
+  }
+
+  /** The rows of an unfinished page whose values have not arrived. */
+  private static int awaitedValues(MvccReader reader) {
+    return (int)
+        Reply.copyOf(reader.answer()).rows().stream()
+            .filter(row -> !row.value().startsWith("vvvv"))
+            .count();
+  }
+
+  @Test
   void aWatchOfOneKeySkipsTheChangesOfOthers() {
     fill(0, KEYS, 1, 0);
     fill(0, KEYS, 1, 0);
@@ -291,10 +325,15 @@ final class MvccCostTest {
         });
   }
 
-  private Reply read(String clause) {
+  private MvccReader start(String clause) {
     MvccReader reader = store.newReader(Knob.MVCC_PAGE_BYTES.defaultValue());
     ByteBuffer request = MiniHistory.request(keyspace, clause);
     reader.start(request, request.capacity());
+    return reader;
+  }
+
+  private Reply read(String clause) {
+    MvccReader reader = start(clause);
     lsm.await(() -> reader.resume(0) == State.END);
     workBytes += reader.workBytes();
     return Reply.copyOf(reader.answer());

@@ -105,20 +105,25 @@ final class MvccModelTest {
     runs.run(1, random -> runRandomActions(runs, random));
   }
 
-  /** In this seed, tiny limits split a watch into hundreds of pages, and disk reads are slow. */
+  /** Tiny limits split a watch into thousands of pages, and disk reads are slow. */
   @Example
   @Tag("long")
   void aSlowReadInTinyPagesEnds() {
-    SeededRuns runs = new SeededRuns();
-    runs.replay(
-        491771395190L,
-        random -> {
-          long steps = runRandomActions(runs, random).longestReadSteps;
-          assertTrue(steps > 200_000, "the seed has no slow read any more; choose another");
-        });
+    int keys = 3000;
+    Driver driver = new Driver(new Setup(1, 64 << 10, 64 << 10, true, 20));
+    driver.pageBytes = () -> 64;
+    driver.run(new Action(Kind.PUT, 10, keys, 3000));
+    driver.run(new Action(Kind.PUT, 10, keys, 3000));
+    driver.lsm.snapshot();
+    driver.lsm.restart();
+
+    driver.watch("0", "9", 1);
+    driver.awaitReads();
+
+    assertTrue(driver.longestReadSteps > 200_000, "the read is not slow any more; add keys");
   }
 
-  private Driver runRandomActions(SeededRuns runs, Random random) {
+  private void runRandomActions(SeededRuns runs, Random random) {
     Driver driver = new Driver(Setup.draw(runs, random));
     int scale = runs.size(1, 10);
     for (Action each : actions().generator(1000).next(random).value()) {
@@ -126,7 +131,6 @@ final class MvccModelTest {
           new Action(each.kind(), scale * each.first(), scale * each.count(), each.valueBytes()));
     }
     driver.finish();
-    return driver;
   }
 
   /** Uses a server's chunk and page sizes, because tiny ones multiply the disk reads. */

@@ -65,6 +65,9 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
   /** The bytes of all answers from the cluster, except for watches. */
   long readBytes;
 
+  /** The range reads that have asked for a count. */
+  int countingReads;
+
   /** Whether its cluster seems to be at the previous release's level. */
   boolean lacksSizes;
 
@@ -226,8 +229,14 @@ final class SimulatedEndpoint implements Scheduler, ClusterAccess {
   @Override
   public void submit(ClientRequest request, Completion completion) {
     RevisionRequest parsed = new RevisionRequest();
+    boolean isValid = parsed.set(request.historyPayload(), 0, request.historyPayload().capacity());
+    if (isValid
+        && parsed.clause().kind() == RevisionClause.RANGE
+        && parsed.clause().has(RevisionClause.COUNTS)) {
+      countingReads++;
+    }
     if (lacksSizes
-        && parsed.set(request.historyPayload(), 0, request.historyPayload().capacity())
+        && isValid
         && parsed.clause().has(RevisionClause.SIZES | RevisionClause.LISTED)) {
       completion.completed(new Outcome.Failed(FeatureGate.RANGE_SIZES.refusal()));
       return;

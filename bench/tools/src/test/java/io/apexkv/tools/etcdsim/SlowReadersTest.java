@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import com.google.protobuf.Empty;
 import io.apexkv.client.history.HistoryCallback;
 import io.apexkv.client.history.HistoryStatus;
 import io.apexkv.etcd.service.ProtocolExtensions;
@@ -43,6 +44,10 @@ class SlowReadersTest {
   private final SimulatedEndpoint endpoint = sim.endpoints.getFirst();
 
   SlowReadersTest() {
+    fill(sim);
+  }
+
+  private static void fill(Simulation sim) {
     for (int i = 0; i < KEYS; i++) {
       sim.ask(KVGrpc.getPutMethod(), Watchers.put("a" + i, "x".repeat(40_000)));
     }
@@ -120,6 +125,58 @@ class SlowReadersTest {
 
     sim.run(20_000);
     paused.forEach(call -> assertEquals(Status.OK, call.status));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"KEY", "MOD"})
+  void aPausedReaderHoldsOnlyAPageAndItsKeys(SortTarget target) {
+    Simulation large = new Simulation(1, Duration.ofMillis(150), 12 << 20);
+    fill(large);
+    RangeRequest request = target == SortTarget.KEY ? RANGE : sorted(target);
+    var expected = large.ask(KVGrpc.getRangeMethod(), request).getKvsList();
+    List<RangeResponse> replies = new ArrayList<>();
+    var paused = large.endpoints.getFirst().call(KVGrpc.getRangeMethod(), ROOT, request);
+    paused.onReply = replies::add;
+    paused.stall(10_000);
+    large.run(3_000);
+
+    double held = callMemoryBytes(large);
+    large.run(10_000);
+
+    assertTrue(held > 0 && held < 1_100_000, held + " bytes");
+    assertTrue(expected.equals(replies.getFirst().getKvsList()));
+  }
+
+  private static double callMemoryBytes(Simulation sim) {
+    String name = "apexkv_etcd_call_memory_bytes ";
+    List<String> lines = new ArrayList<>();
+    sim.endpoints
+            .getFirst()
+            .call(ProtocolExtensions.METRICS, ROOT, Empty.getDefaultInstance())
+            .onReply =
+        text -> text.getValue().lines().filter(line -> line.startsWith(name)).forEach(lines::add);
+    sim.run(1_000);
+    return Double.parseDouble(lines.getFirst().substring(name.length()));
+  }
+
+  @Test
+  void aStreamedPageLeavesItsCountForTheNext() {
+    long revision = sim.ask(KVGrpc.getRangeMethod(), RANGE).getHeader().getRevision();
+    RangeRequest first = RANGE.toBuilder().setRevision(revision).setLimit(60).build();
+    List<RangeResponse> pages = new ArrayList<>();
+    endpoint.call(KVGrpc.getRangeMethod(), ROOT, first).onReply = pages::add;
+    sim.run(3_000);
+    assertTrue(endpoint.countingReads > 0);
+    endpoint.countingReads = 0;
+
+    var next = pages.getFirst().getKvs(59).getKey().concat(bytes("\0"));
+    endpoint.call(KVGrpc.getRangeMethod(), ROOT, first.toBuilder().setKey(next).build()).onReply =
+        pages::add;
+    sim.run(3_000);
+
+    assertEquals(0, endpoint.countingReads);
+    assertEquals(List.of(100L, 40L), pages.stream().map(RangeResponse::getCount).toList());
+    assertEquals(List.of(true, false), pages.stream().map(RangeResponse::getMore).toList());
   }
 
   @Test

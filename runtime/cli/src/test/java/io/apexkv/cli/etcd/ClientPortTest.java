@@ -11,9 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.util.JsonFormat;
-import io.apexkv.etcd.EtcdEndpoint;
 import io.apexkv.etcd.service.ProtocolExtensions;
 import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
@@ -46,6 +46,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,6 +64,7 @@ class ClientPortTest {
 
   private static final int KEYS = 40;
   private static final String VALUE = "x".repeat(256 << 10);
+  private static final Map<String, KeyValue> WRITTEN = new TreeMap<>();
 
   private static NodeWithEndpoint own;
   private static RawEtcd client;
@@ -71,7 +74,18 @@ class ClientPortTest {
     own = NodeWithEndpoint.plain(directory, "--call-memory=8m");
     client = new RawEtcd(own.endpoint.url());
     for (int i = 0; i < KEYS; i++) {
-      client.put("big/" + i, VALUE + i);
+      PutRequest put =
+          PutRequest.newBuilder().setKey(bytes("big/" + i)).setValue(bytes(VALUE + i)).build();
+      long revision = client.kv.put(put).getHeader().getRevision();
+      WRITTEN.put(
+          "big/" + i,
+          KeyValue.newBuilder()
+              .setKey(put.getKey())
+              .setValue(put.getValue())
+              .setCreateRevision(revision)
+              .setModRevision(revision)
+              .setVersion(1)
+              .build());
     }
   }
 
@@ -101,7 +115,7 @@ class ClientPortTest {
   }
 
   @Test
-  void concurrentListsBeyondTheMemoryEqualBufferedLists() throws Exception {
+  void concurrentListsBeyondTheMemoryEqualTheWrittenData() throws Exception {
     List<RangeRequest> requests = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       requests.add(range("big/").build());
@@ -109,19 +123,25 @@ class ClientPortTest {
       requests.add(range("big/1").setSortOrder(RangeRequest.SortOrder.DESCEND).build());
     }
     var responses = requests.stream().map(KVGrpc.newFutureStub(client.channel)::range).toList();
-    assertEquals(KEYS, responses.getFirst().get().getKvsCount());
-    try (EtcdEndpoint large = own.anotherEndpoint();
-        RawEtcd buffered = new RawEtcd(large.url())) {
-      for (int i = 0; i < requests.size(); i++) {
-        RangeResponse actual = responses.get(i).get();
-        assertTrue(
-            buffered.kv.range(requests.get(i)).toBuilder()
-                .setHeader(actual.getHeader())
-                .build()
-                .equals(actual),
-            "request " + i);
-      }
+    for (int i = 0; i < requests.size(); i++) {
+      RangeResponse actual = responses.get(i).get();
+      assertTrue(
+          expected(requests.get(i)).setHeader(actual.getHeader()).build().equals(actual),
+          "request " + i);
     }
+  }
+
+  private static RangeResponse.Builder expected(RangeRequest request) {
+    List<KeyValue> all =
+        WRITTEN.values().stream()
+            .filter(each -> each.getKey().startsWith(request.getKey()))
+            .toList();
+    boolean descends = request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
+    int limit = request.getLimit() == 0 ? all.size() : (int) request.getLimit();
+    return RangeResponse.newBuilder()
+        .addAllKvs((descends ? all.reversed() : all).subList(0, limit))
+        .setCount(all.size())
+        .setMore(limit < all.size());
   }
 
   @Test

@@ -15,12 +15,10 @@ import io.etcd.jetcd.api.User;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -114,13 +112,8 @@ final class EtcdSnapshotWriter implements Closeable {
       EtcdCopier.CopyProgress progress)
       throws IOException {
     spooled.flush();
-    try (BoltFileWriter bolt = new BoltFileWriter(file);
-        Arena mapping = Arena.ofConfined()) {
-      writeKeys(
-          bolt,
-          spool.map(FileChannel.MapMode.READ_ONLY, 0, spooledBytes, mapping),
-          revision,
-          progress);
+    try (BoltFileWriter bolt = new BoltFileWriter(file)) {
+      writeKeys(bolt, revision, progress);
       writeAuth(bolt, auth);
       writeLeases(bolt, leaseSeconds);
       for (String name : List.of("finishedCompactRev", "scheduledCompactRev")) {
@@ -139,8 +132,7 @@ final class EtcdSnapshotWriter implements Closeable {
     Files.write(file, digest.digest(), StandardOpenOption.APPEND);
   }
 
-  private void writeKeys(
-      BoltFileWriter bolt, MemorySegment messages, long revision, EtcdCopier.CopyProgress progress)
+  private void writeKeys(BoltFileWriter bolt, long revision, EtcdCopier.CopyProgress progress)
       throws IOException {
     spooledKeys.sort((one, other) -> Long.compare(one.revision, other.revision));
     long subRevision = 0;
@@ -148,9 +140,7 @@ final class EtcdSnapshotWriter implements Closeable {
       SpooledKey key = spooledKeys.get(i);
       subRevision = i > 0 && spooledKeys.get(i - 1).revision == key.revision ? subRevision + 1 : 0;
       byte[] id = revisionKey(key.revision, subRevision);
-      bolt.put(
-          key.isTombstone ? tombstone(id) : id,
-          messages.asSlice(key.offset, key.bytes).toArray(ValueLayout.JAVA_BYTE));
+      bolt.put(key.isTombstone ? tombstone(id) : id, read(key));
       progress.show("writing the snapshot", i, spooledKeys.size());
     }
     // etcdutl takes the revision from the last change, so a tombstone without a key marks it.
@@ -158,6 +148,17 @@ final class EtcdSnapshotWriter implements Closeable {
       bolt.put(tombstone(revisionKey(revision, 0)), new byte[0]);
     }
     bolt.endBucket("key");
+  }
+
+  /** The spool is not mapped, because it would count as resident memory. */
+  private byte[] read(SpooledKey key) throws IOException {
+    ByteBuffer message = ByteBuffer.allocate(key.bytes);
+    while (message.hasRemaining()) {
+      if (spool.read(message, key.offset + message.position()) < 0) {
+        throw new EOFException("the temporary file of " + file + " was truncated");
+      }
+    }
+    return message.array();
   }
 
   private static void writeAuth(BoltFileWriter bolt, @Nullable EtcdAuth auth) throws IOException {

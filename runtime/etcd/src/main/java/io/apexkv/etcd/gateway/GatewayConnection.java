@@ -77,7 +77,9 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
       pending.disableKeepAlive();
       pending.fail(GatewayErrors.own(Status.INVALID_ARGUMENT, "expected HTTP/1.1 or HTTP/2"));
     } else if (part instanceof HttpContent content) {
-      awaitBody(context.channel());
+      if (refusal == null) {
+        awaitBody(context.channel());
+      }
       add(context.channel(), content.content());
       if (content instanceof LastHttpContent
           && gateway.isStarting()
@@ -110,7 +112,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   /**
-   * A refused body is read to its end, because a caller that still writes would miss the answer.
+   * A refused body is read until its deadline, because a caller that still writes would miss the
+   * answer.
    */
   private void add(Channel channel, ByteBuf piece) {
     if (body.size() + piece.readableBytes() > MAX_BODY_BYTES) {

@@ -7,6 +7,7 @@ import io.apexkv.client.history.HistoryCalls;
 import io.apexkv.client.history.HistoryStep;
 import io.apexkv.client.history.PinnedRange;
 import io.apexkv.client.history.StepResult;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -95,6 +96,11 @@ final class CallRequests {
             action.run();
           });
     }
+  }
+
+  /** Runs an action after a delay, unless the call has ended. */
+  void schedule(Duration delay, Runnable action) {
+    served.scheduler.schedule(delay, () -> call.run(call.hasEnded() ? () -> {} : action));
   }
 
   /**

@@ -15,6 +15,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,12 +38,19 @@ final class PagedReply {
   /** A node returns this much in one page. */
   private static final int PAGE_BYTES = 1000 << 10;
 
+  /** A fast client receives the values of the first pass within this time. */
+  private static final Duration KEEP_TIME = Duration.ofMillis(500);
+
+  /** A list after its first pass, and the count of its range. A sorted list has no last key. */
+  record Summary(long revision, long count, long keys, @Nullable KeyVersion last, long bytes) {}
+
   private final EtcdCall<?> call;
 
   /** In the order of the reply. */
   private final List<KeyList> lists = new ArrayList<>();
 
   private boolean isBuffered = true;
+  private boolean isKeepTimeOver;
 
   /** The writes of a streamed reply, apart from its lists. */
   private final List<Consumer<ReplyParts>> frames = new ArrayList<>();
@@ -61,14 +69,14 @@ final class PagedReply {
    * @param request filters, sorts and limits the range
    * @param owner the reply, or its nested builder, that gets the keys
    * @param part builds a message of the owner's type that has only these keys, at least one
-   * @param onRead runs after the first pass. The result has no versions unless they are buffered.
+   * @param onRead runs after the first pass.
    */
   void add(
       RangeRequest request,
       PinnedRange range,
       Message.Builder owner,
       Function<List<KeyVersion>, Message> part,
-      Consumer<RangeResult> onRead) {
+      Consumer<Summary> onRead) {
     lists.add(new KeyList(request, range, owner, part, onRead));
   }
 
@@ -94,9 +102,15 @@ final class PagedReply {
             totalBytes = plan(reply);
             frames.add(ReplyParts::close);
             call.output.requireSendable(totalBytes);
+            call.requests.schedule(KEEP_TIME, this::endKeepTime);
             streamFrom(0);
           }
         });
+  }
+
+  private void endKeepTime() {
+    isKeepTimeOver = true;
+    lists.forEach(KeyList::dropIfSlow);
   }
 
   private void readFrom(int index, Runnable then) {
@@ -209,7 +223,7 @@ final class PagedReply {
     private final RangeRequest request;
     private final Message.Builder owner;
     private final Function<List<KeyVersion>, Message> part;
-    private final Consumer<RangeResult> onRead;
+    private final Consumer<Summary> onRead;
 
     /** Null for a range in key order. */
     private final @Nullable SelectiveRange selective;
@@ -223,14 +237,16 @@ final class PagedReply {
     private long serializedBytes;
     private int framesBefore;
     private long sentKeys;
+    private @Nullable KeyVersion lastRead;
     private @Nullable KeyVersion lastSent;
+    private boolean awaitsClient;
 
     KeyList(
         RangeRequest request,
         PinnedRange range,
         Message.Builder owner,
         Function<List<KeyVersion>, Message> part,
-        Consumer<RangeResult> onRead) {
+        Consumer<Summary> onRead) {
       this.request = request;
       this.range = range;
       this.owner = owner;
@@ -248,8 +264,8 @@ final class PagedReply {
               response.setCount(found.count());
               response.setMore(selective == null ? found.count() > keys : selective.hasMore());
             }
-            List<KeyVersion> versions = isBuffered ? SizedVersion.versions(kept) : List.of();
-            onRead.accept(new RangeResult(found.revision(), versions, found.count()));
+            long bytes = keptBytes + serializedBytes;
+            onRead.accept(new Summary(found.revision(), found.count(), keys, lastRead, bytes));
             then.run();
           };
       if (selective == null) {
@@ -265,6 +281,7 @@ final class PagedReply {
 
     private void collect(List<SizedVersion> page) {
       keys += page.size();
+      lastRead = page.isEmpty() ? lastRead : page.getLast().version();
       if (page.isEmpty() || (mayBuffer(0) && call.memory.tryBuffer(bytesOf(page), keys == 1))) {
         keep(page);
       } else {
@@ -341,11 +358,25 @@ final class PagedReply {
       if (sentKeys == keys) {
         then.run();
       } else {
+        awaitsClient = true;
+        dropIfSlow();
         call.requests.whenDrained(() -> sendNext(then));
       }
     }
 
+    /** Frees what the first pass has kept, or a few slow clients would make memory short. */
+    void dropIfSlow() {
+      if (isKeepTimeOver
+          && awaitsClient
+          && (selective == null || selective.wouldShrink(kept.size(), keptBytes))) {
+        call.memory.release(keptBytes);
+        kept.clear();
+        keptBytes = 0;
+      }
+    }
+
     private void sendNext(Runnable then) {
+      awaitsClient = false;
       call.memory.releaseAnswers(keptBytes);
       if (!kept.isEmpty()) {
         sendKept(() -> stream(then));

@@ -2,9 +2,11 @@ package io.apexkv.etcd.service;
 
 import com.google.protobuf.ByteString;
 import io.apexkv.client.history.HistoryCalls;
+import io.apexkv.client.history.KeyVersion;
 import io.apexkv.client.history.PinnedRange;
 import io.apexkv.client.history.RangeQuery;
 import io.apexkv.client.history.RangeResult;
+import io.apexkv.etcd.service.PagedReply.Summary;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import java.util.LinkedHashMap;
@@ -53,17 +55,16 @@ final class RangeService {
     Long known =
         query.revision() == 0 || !isPlain ? null : counts.get(new RemainingRange(keyspace, query));
     RangeResponse.Builder response = RangeResponse.newBuilder();
-    Consumer<RangeResult> onRead =
+    Consumer<Summary> onRead =
         read -> {
-          RangeResult found =
-              known == null ? read : new RangeResult(read.revision(), read.versions(), known);
-          response.setHeader(call.header(found.revision())).setCount(found.count());
-          if (isPlain && found.hasMore() && !found.versions().isEmpty()) {
-            RangeQuery next = next(query, found);
-            cacheCount(new RemainingRange(keyspace, next), found);
+          long count = known == null ? read.count() : known;
+          response.setHeader(call.header(read.revision())).setCount(count);
+          KeyVersion last = read.last();
+          if (last != null && count > read.keys()) {
+            RangeQuery next = next(query, read.revision(), last);
+            cacheCount(new RemainingRange(keyspace, next), count - read.keys());
             if (known != null && !request.getSerializable()) { // a prefetch needs the leader
-              prefetcher.prefetch(
-                  new PageKey(keyspace, next), next, call.caller, call.memory.reservedBytes());
+              prefetcher.prefetch(new PageKey(keyspace, next), next, call.caller, read.bytes());
             }
           }
         };
@@ -79,9 +80,12 @@ final class RangeService {
     } else {
       Consumer<RangeResult> answer =
           page -> {
-            onRead.accept(page);
+            int keys = page.versions().size();
+            KeyVersion last = keys == 0 ? null : page.versions().getLast();
+            onRead.accept(
+                new Summary(page.revision(), known, keys, last, call.memory.reservedBytes()));
             response.mergeFrom(EtcdRanges.part(request, page.versions()));
-            call.answer(response.setMore(known > page.versions().size()).build());
+            call.answer(response.setMore(known > keys).build());
           };
       readNextPage(query, call, answer, readAll);
     }
@@ -111,16 +115,16 @@ final class RangeService {
   }
 
   /** Predicts the next query: clients continue at the last key plus a zero byte. */
-  private static RangeQuery next(RangeQuery query, RangeResult found) {
+  private static RangeQuery next(RangeQuery query, long revision, KeyVersion last) {
     RangeQuery next =
-        RangeQuery.of(query.keys().after(found.versions().getLast().key()))
-            .at(query.revision() == 0 ? found.revision() : query.revision())
+        RangeQuery.of(query.keys().after(last.key()))
+            .at(query.revision() == 0 ? revision : query.revision())
             .limit(query.limit());
     return query.withValues() ? next : next.keysOnly();
   }
 
-  private void cacheCount(RemainingRange rest, RangeResult found) {
-    counts.put(rest, found.count() - found.versions().size());
+  private void cacheCount(RemainingRange rest, long count) {
+    counts.put(rest, count);
     if (counts.size() > MAX_LISTS) {
       counts.pollFirstEntry();
     }

@@ -32,6 +32,7 @@ final class SelectiveRange {
   private final long maxWindowBytes;
 
   private boolean hasMore;
+  private int scans;
 
   SelectiveRange(RangeRequest request, EtcdCall<?> call) {
     this.request = request;
@@ -57,6 +58,15 @@ final class SelectiveRange {
   /** Whether keys follow the last window. */
   boolean hasMore() {
     return hasMore;
+  }
+
+  /** Whether the rest of the last window would take much less memory if it were read again. */
+  boolean wouldShrink(int rows, long bytes) {
+    return scans == 1
+        && request.getSortTarget() != RangeRequest.SortTarget.VALUE
+        && !request.getKeysOnly()
+        && !EtcdRanges.isSelective(request)
+        && bytes > (long) SMALL_ROW_BYTES * rows;
   }
 
   private boolean isBefore(KeyVersion one, KeyVersion other) {
@@ -93,6 +103,7 @@ final class SelectiveRange {
                 sortAndTrim(Long.MAX_VALUE);
                 releaseDiscarded();
                 hasMore = before != null;
+                scans++;
                 then.accept(kept, scanned);
               }));
     }
@@ -100,7 +111,7 @@ final class SelectiveRange {
     private boolean needsValues() {
       long smallBytes = (long) SMALL_ROW_BYTES * kept.size();
       return request.getSortTarget() == RangeRequest.SortTarget.VALUE
-          || (after == null
+          || (scans == 0
               && !EtcdRanges.isSelective(request)
               && call.memory.isPlentiful()
               && keptBytes < Math.clamp(smallBytes, call.memory.bufferBytes(), maxWindowBytes / 2));

@@ -31,7 +31,7 @@ final class TxnReplies {
   /** The reads whose results did not come with the transaction's response, in order. */
   final Queue<PinnedRange> deferred = new ArrayDeque<>();
 
-  /** Adds the keys of the deferred reads to the responses. */
+  /** Adds the keys and counts of the deferred reads to the responses. */
   final PagedReply paged;
 
   TxnReplies(EtcdCall<?> call) {

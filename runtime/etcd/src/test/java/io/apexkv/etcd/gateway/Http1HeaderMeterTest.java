@@ -66,6 +66,20 @@ class Http1HeaderMeterTest {
   }
 
   @Test
+  void aRefusedBodyIsNotReadForEver() {
+    EmbeddedChannel channel = receive(START + "Content-Length: 99999999\r\n\r\n");
+    channel.writeInbound(Unpooled.buffer().writeZero(4 << 20));
+    channel.advanceTimeBy(20, TimeUnit.SECONDS);
+    channel.writeInbound(Unpooled.buffer().writeZero(10));
+    assertTrue(channel.isOpen());
+
+    channel.advanceTimeBy(20, TimeUnit.SECONDS);
+    channel.runPendingTasks();
+
+    assertFalse(channel.isOpen());
+  }
+
+  @Test
   void bodiesAndClosedConnectionsAreNotCharged() {
     String large = START + "a: " + "x".repeat(60_000);
     EmbeddedChannel oldest = receive(large);
