@@ -23,7 +23,7 @@ import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.nio.ByteBuffer;
-import java.util.Set;
+import java.util.List;
 
 /**
  * Sends values that take two to three election timeouts to cross a link. No node may take the delay
@@ -33,8 +33,8 @@ final class SlowLinkDrill implements WorldObserver {
   private static final byte[] VALUE = new byte[128 << 10];
   private static final byte[] KEY = {'k'};
   private static final int MISSED_WRITES = 12;
-  private static final Set<Trace> FALSE_ALARMS =
-      Set.of(
+  private static final List<Trace> FALSE_ALARMS =
+      List.of(
           Trace.PRE_CANDIDATE,
           Trace.QUORUM_LOST,
           Trace.SERVER_SUSPECT,
