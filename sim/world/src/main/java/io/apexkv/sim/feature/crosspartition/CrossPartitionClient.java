@@ -172,7 +172,7 @@ final class CrossPartitionClient extends JournalingClient {
     invoke(
         Drawn.of(new Transaction().grant(name, millisBelow(prng.chance(1, 2) ? 100 : 60_000))),
         outcome -> {
-          if (!(outcome instanceof TransactionResult granted)) {
+          if (isStopped() || !(outcome instanceof TransactionResult granted)) {
             think();
             return;
           }
@@ -186,6 +186,9 @@ final class CrossPartitionClient extends JournalingClient {
           invoke(
               Drawn.of(join.get(keys.getLast())),
               _ -> {
+                if (isStopped()) {
+                  return;
+                }
                 invoke(Drawn.of(use.increment(member, 1)), _ -> {});
                 later(
                     1 + prng.below(MEAN_THINK_NANOS / 8),
