@@ -192,6 +192,10 @@ public final class Admission {
       connection.pendingBytes += request.bytes;
       connection.isAlone = connection.pendingRequests == 0;
       connection.pendingRequests++;
+      if (request.wantsProgress) {
+        connection.wantsProgress = true;
+        connection.progressSequence = request.sequence;
+      }
       connection.writesCopies = false;
       pauseOrResume(connection);
     }
@@ -216,6 +220,7 @@ public final class Admission {
     if (connection != null) {
       connection.pendingBytes -= request.bytes;
       connection.pendingRequests--;
+      connection.wantsProgress &= connection.pendingRequests > 0;
       pauseOrResume(connection);
     }
     return connection;
@@ -350,6 +355,7 @@ public final class Admission {
         Check.that(each.paused == isAbove, "a client is paused exactly while it uses too much");
         Check.that(
             Integer.signum(each.pendingBytes) == Integer.signum(each.pendingRequests)
+                && (each.pendingRequests > 0 || !each.wantsProgress)
                 && each.heldRequests >= 0
                 && each.heldRequests <= each.pendingRequests,
             "a connection's bytes and held requests belong to its pending requests");

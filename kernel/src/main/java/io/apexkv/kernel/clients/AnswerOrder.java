@@ -73,6 +73,26 @@ public final class AnswerOrder {
     }
   }
 
+  /** Sends PROGRESS to each client that wants it for a pending request, as far as there is room. */
+  void reportProgress(int node) {
+    admission.forEachClient(
+        connection -> {
+          if (connection.wantsProgress
+              && connection.nextAnswer != NONE_ANY_MORE
+              && replies.hasRoom(ClientFrame.HEADER_BYTES)) {
+            ClientFrame.header(
+                replies.buffer(),
+                replies.offset(),
+                ClientAnswer.PROGRESS,
+                ClientFrame.FLAG_FURTHER,
+                node,
+                0,
+                connection.progressSequence);
+            replies.add(connection.id, ClientFrame.HEADER_BYTES);
+          }
+        });
+  }
+
   private void keep(Connection connection, Request to, int bytes) {
     ByteBuffer buffer = replies.buffer();
     int offset = replies.offset();

@@ -56,6 +56,11 @@ public final class Answers {
     }
   }
 
+  /** Long requests may be waiting for a slow link, so their clients must not send them again. */
+  public void reportProgress() {
+    order.reportProgress(node);
+  }
+
   /** Whether there is room for one more promised answer of this size, to this request's peer. */
   public boolean mayPromise(Request to, int bytes) {
     return forwarded.mayPromise(to.peer(), bytes);

@@ -28,6 +28,11 @@ public final class Connection {
   /** The number of pending requests. */
   public int pendingRequests;
 
+  /** Whether a request has asked for progress since none was pending; the last one's sequence. */
+  boolean wantsProgress;
+
+  int progressSequence;
+
   /** The number of pending requests that are held at a leader. */
   public int heldRequests;
 

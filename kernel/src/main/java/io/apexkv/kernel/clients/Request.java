@@ -51,6 +51,9 @@ public final class Request {
    */
   public int promisedBytes;
 
+  /** Whether it has {@link ClientFrame#FLAG_PROGRESS}. */
+  boolean wantsProgress;
+
   /** Whether it has {@link ClientFrame#FLAG_PIPELINED}. */
   public boolean isPipelined;
 
@@ -93,6 +96,7 @@ public final class Request {
     answerNumber = number;
     sequence = ClientFrame.sequence(frame, offset);
     command = ClientFrame.command(frame, offset);
+    wantsProgress = ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_PROGRESS);
     isPipelined = ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_PIPELINED);
     isInOrder = isPipelined && ClientFrame.hasFlag(frame, offset, ClientFrame.FLAG_IN_ORDER);
     bytes = length;
@@ -168,6 +172,7 @@ public final class Request {
     target.arrival = arrival;
     target.keyHash = keyHash;
     target.onlyKeyHash = onlyKeyHash;
+    target.wantsProgress = wantsProgress;
     target.isInOrder = isInOrder;
     target.isStreamed = isStreamed;
   }

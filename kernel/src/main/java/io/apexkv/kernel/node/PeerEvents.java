@@ -93,6 +93,11 @@ final class PeerEvents implements PeerListener {
   }
 
   @Override
+  public void congested() {
+    clients.answers.reportProgress();
+  }
+
+  @Override
   public void connected(int peer, long bootId, boolean wasRelayed) {
     MemoryPools pools = node.pools();
     cluster.rollbackGuard.peerUp(peer, bootId, wasRelayed);

@@ -162,6 +162,7 @@ public final class PeerLinks implements PeerReceiver {
   /** Times a round trip. The far ends of tunnels can't see the congestion, so they are told. */
   private void congested(long nowNanos, int peer, long report) {
     outbox.congestion(peer).congestedNanos = nowNanos;
+    listener.congested();
     for (int each : outbox.peers()) {
       if (each == peer || nowNanos < relaysUntilNanos) {
         long token = each == peer ? nowNanos : Congestion.NEVER;

@@ -17,6 +17,9 @@ public interface PeerListener {
 
   void disconnected(int peer);
 
+  /** Frames are moving on a slow link, in either direction. */
+  default void congested() {}
+
   /** A frame that is not validated yet. */
   void received(int peer, ByteBuffer buffer, int offset, int length);
 

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.PeerFrame;
 import org.junit.jupiter.api.Test;
 
@@ -151,5 +154,26 @@ final class SlowLinkTest {
     receive(FAST_BYTES, 5_000);
     assertEquals(ForwardLossTest.LOST_WRITE, binary.text());
     assertEquals("OK", redis.text());
+  }
+
+  @Test
+  void onlyAClientThatAsksHearsOfProgressWhileItsWriteWaits() {
+    MiniClient asking = new MiniClient(cluster, leader, 1);
+    MiniClient plain = new MiniClient(cluster, leader, 2);
+    cluster.lose(PeerFrame.APPEND);
+    int flags = ClientFrame.FLAG_REDIRECT | ClientFrame.FLAG_PROGRESS;
+    asking.send(ClientCommand.PUT, flags, new MiniClient.Payload().string("k").string("v"));
+    plain.put("l", "v");
+    receive(FAST_BYTES, 2 * TIMEOUT_MILLIS);
+    assertFalse(plain.hasAnswer());
+    assertTrue(asking.hasAnswer());
+    while (asking.hasAnswer()) {
+      assertEquals(ClientAnswer.PROGRESS, ClientFrame.command(asking.frame(), 0));
+    }
+
+    cluster.healAll();
+    assertEquals("OK", asking.text());
+    receive(FAST_BYTES, 2 * TIMEOUT_MILLIS);
+    assertFalse(asking.hasAnswer());
   }
 }

@@ -147,7 +147,9 @@ final class CommandAudit {
 
   /** Called for every response. Records the outcome of an audited command. */
   void answer(ByteBuffer frame, int offset, int length) {
-    String command = pending.isEmpty() ? null : pending.remove(ClientFrame.sequence(frame, offset));
+    boolean isOutcome =
+        !pending.isEmpty() && ClientFrame.command(frame, offset) != ClientAnswer.PROGRESS;
+    String command = isOutcome ? pending.remove(ClientFrame.sequence(frame, offset)) : null;
     if (command != null) {
       boolean hasStatus = ClientFrame.command(frame, offset) == ClientAnswer.RESULTS;
       int status = hasStatus ? frame.get(offset + ClientFrame.HEADER_BYTES) : RevisionAnswer.OK;

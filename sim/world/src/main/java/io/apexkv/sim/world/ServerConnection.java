@@ -43,7 +43,9 @@ final class ServerConnection {
   /** The request of an answer; null if it has been answered before. */
   @Nullable
   ByteBuffer takeRequestOf(ByteBuffer answer) {
-    return isClientFrame(answer) && ClientFrame.command(answer, 0) != ClientAnswer.RECEIPT
+    return isClientFrame(answer)
+            && ClientFrame.command(answer, 0) != ClientAnswer.RECEIPT
+            && ClientFrame.command(answer, 0) != ClientAnswer.PROGRESS
         ? unanswered.remove(ClientFrame.sequence(answer, 0))
         : null;
   }
