@@ -1,6 +1,7 @@
 package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
@@ -64,6 +65,7 @@ public final class KeyRequests implements CommandHandler {
   /** Bytes before the operation in a COMMAND: group, session, number, lowest unanswered. */
   static final int COMMAND_HEAD = 32;
 
+  private final KernelClock clock;
   private final TraceQueue traces;
   private final Answers answers;
   private final MapService maps;
@@ -89,6 +91,7 @@ public final class KeyRequests implements CommandHandler {
 
   public KeyRequests(
       Config config,
+      KernelClock clock,
       TraceQueue traces,
       Answers answers,
       MapService maps,
@@ -101,6 +104,7 @@ public final class KeyRequests implements CommandHandler {
     this.pipelines = pipelines;
     this.readCoordinator = readCoordinator;
     this.coordinator = coordinator;
+    this.clock = clock;
     this.traces = traces;
     this.answers = answers;
     this.maps = maps;
@@ -569,7 +573,9 @@ public final class KeyRequests implements CommandHandler {
   private Scope scopeOrRefuse(Request request, Clauses clauses) {
     if (clauses.secondGroup(placement) == 0) {
       boolean isGated = clauses.hasDates() && !request.forwarded();
-      return isGated && answers.refuses(request, maps.refusal(FeatureGate.DATES))
+      return isGated
+              && (answers.refuses(request, maps.refusal(FeatureGate.DATES))
+                  || answers.refuses(request, clauses.dateProblem(clock.wallMillis())))
           ? Scope.REFUSED
           : Scope.ONE_PARTITION;
     }

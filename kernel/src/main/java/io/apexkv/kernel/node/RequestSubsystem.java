@@ -163,6 +163,7 @@ final class RequestSubsystem {
     KeyRequests keys =
         new KeyRequests(
             config,
+            clock,
             traces,
             answers,
             maps,

@@ -414,9 +414,7 @@ public final class Group {
     standing.missed(nowNanos, missedNanos);
     replication.missed(nowNanos, missedNanos);
     transfer.missed(missedNanos);
-    if (standing.isLeader() && time.isOn()) {
-      time.outage().missed(nowNanos, missedNanos);
-    }
+    leadership.missed(nowNanos, missedNanos);
   }
 
   /** When {@link #onTime} next has something to do. */

@@ -52,6 +52,7 @@ final class Leadership {
     long nowMillis = time.beginTerm(nowNanos, wallMillis, hardState.term());
     long gapMillis = nowMillis - log.lastLogTimeMillis();
     boolean isHandOver = standing.lastCampaign().cause() == LastCampaign.Cause.HAND_OVER;
+    isHandOver &= !replication.wasCongested(nowNanos); // else renewals may have waited long
     int flags = time.isOn() ? outage.begin(nowNanos, gapMillis, isHandOver) : 0;
     Proposal noop = ttlResetEntry();
     if (!log.beginTerm(hardState.term(), nowMillis, wallMillis, flags, noop)) {
@@ -108,6 +109,13 @@ final class Leadership {
   private void ttlResetEntryAppended(long nowMillis) {
     if (time.isOn()) {
       outage.stepAppended(log.lastIndex(), nowMillis);
+    }
+  }
+
+  /** Clients could not renew their leases for so long. */
+  void missed(long nowNanos, long missedNanos) {
+    if (standing.isLeader() && time.isOn()) {
+      outage.missed(nowNanos, missedNanos);
     }
   }
 

@@ -74,6 +74,7 @@ public final class LeadershipTransfer {
   private @Nullable Replica target;
 
   private boolean holdsRequests;
+  private long holdsSinceNanos;
 
   /** Whether peers have reserved keys. Their requests would fail at the next leader. */
   private boolean isReserved;
@@ -123,6 +124,7 @@ public final class LeadershipTransfer {
   /** A hand-over waits for all reservations. Returns whether one is under way. */
   public boolean setReserved(long nowNanos, boolean hasReservations) {
     if (isReserved && !hasReservations && target != null) {
+      holdsSinceNanos = nowNanos;
       failsAtNanos = nowNanos + timeoutNanos;
     }
     isReserved = hasReservations;
@@ -210,6 +212,7 @@ public final class LeadershipTransfer {
       listener.trace(Trace.HANDS_OVER, view.group(), view.term(), target.node());
       // With too few working disks in sight it will probably fail, so reads must not wait for it.
       holdsRequests = !standing.reluctance().diskHangs() || successors.areMajority(nowNanos);
+      holdsSinceNanos = nowNanos;
       moveTo(State.CATCHING_UP);
       failsAtNanos = nowNanos + timeoutNanos;
     }
@@ -304,6 +307,7 @@ public final class LeadershipTransfer {
       listener.trace(Trace.HAND_OVER_FAILED, view.group(), view.term(), to.node());
       failedNanos = nowNanos;
       to.health.takeoverFailed(nowNanos);
+      leadership.missed(nowNanos, holdsRequests ? nowNanos - holdsSinceNanos : 0);
       end();
       consider(nowNanos);
     }

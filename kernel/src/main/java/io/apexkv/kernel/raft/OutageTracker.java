@@ -13,7 +13,7 @@ import io.apexkv.kernel.wire.EntryCodec;
 public final class OutageTracker {
 
   /** A leader that serves writes an entry more often than this, if a short lease exists. */
-  private static final long MAX_TRANSFER_MILLIS = 3_000;
+  static final long MAX_TRANSFER_MILLIS = 3_000;
 
   /** Shorter stalls are common on a busy machine, where they would keep dead owners' leases. */
   private static final long MIN_STALL_NANOS = 1_000_000_000L;

@@ -87,6 +87,12 @@ final class Replication {
     }
   }
 
+  /** Whether any link was congested during the time that a leadership transfer may take. */
+  boolean wasCongested(long nowNanos) {
+    long sinceNanos = nowNanos - OutageTracker.MAX_TRANSFER_MILLIS * 1_000_000;
+    return outbox.requestDeadlineNanos(Outbox.ANY_PEER, sinceNanos, 0) > sinceNanos;
+  }
+
   /** When a majority was last heard, this replica included (CheckQuorum; thesis, 6.2). */
   long majorityHeardNanos(long nowNanos) {
     replicas.self().health.heard(nowNanos);

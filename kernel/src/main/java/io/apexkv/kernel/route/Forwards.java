@@ -211,7 +211,7 @@ public final class Forwards implements RequestRerouter {
     if (connection == null || connection.lastWrite > read.answerNumber) {
       return false;
     }
-    connection.lastWrite = -1;
+    connection.lastWriteGroup = Long.MIN_VALUE; // not -1, which requests without a group have
     return true;
   }
 

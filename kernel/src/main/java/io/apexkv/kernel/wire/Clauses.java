@@ -263,6 +263,17 @@ public final class Clauses {
     return hasDates;
   }
 
+  /** The error for a date that is more than 100 years away; null if there is none. */
+  public @Nullable String dateProblem(long nowMillis) {
+    for (int i = 0; i < count; i++) {
+      if (ExpiryDate.isIn(kinds[i], number(i))
+          && number(i) % ExpiryDate.FLAG - nowMillis > ClauseKind.MOST_TIME_TO_LIVE_MILLIS) {
+        return "MALFORMED: clause " + i + " of the transaction has a date over 100 years away";
+      }
+    }
+    return null;
+  }
+
   /** Whether it has a LEASE, on which its PUT_LEASEDs depend. */
   public boolean hasLeaseGuard() {
     return leaseGuard >= 0;

@@ -10,6 +10,7 @@ import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ExpiryCondition;
@@ -68,6 +69,14 @@ final class ExpiryTest extends OneGroupFixture {
     assertEquals("THEN 1", run("GET a"));
     cluster.run(100);
     assertEquals("THEN absent", run("GET a"));
+  }
+
+  @Test
+  void aDateOver100YearsAwayIsRefused() {
+    long last = ExpiryDate.FLAG + cluster.wallMillis() + ClauseKind.MOST_TIME_TO_LIVE_MILLIS;
+    assertEquals("THEN #1", run("PUT a 1 #" + last));
+    assertTrue(run("PUT a 2 #" + (last + 1_000)).endsWith("has a date over 100 years away"));
+    assertEquals("THEN 1", run("GET a"));
   }
 
   @Test

@@ -347,8 +347,7 @@ final class PipelinesTest {
     assertTrue(cluster.now - began > Timing.LATE_ANSWER_NANOS, "the reads were slow");
   }
 
-  @Test
-  void onlyTheLastStreamedReadIsRepeatedAfterBusy() {
+  private MiniClient clientOfABusyLeader() {
     Limits limits = Configs.SMALL.but().pendingBytes(64 << 10).connectionBytes(64 << 10).build();
     cluster = MiniCluster.elected(3, 1, limits);
     cluster.run(4_000);
@@ -362,8 +361,37 @@ final class PipelinesTest {
       }
     }
     cluster.run(5);
+    return connect(origin);
+  }
+
+  @Test
+  void aStreamedReadIsNotRepeatedBehindALaterOneThatWasRefusedFirst() {
+    MiniClient client = clientOfABusyLeader();
+    List<Runnable> late = new ArrayList<>();
+    cluster.fate =
+        (sender, receiver, frame) -> {
+          if (PeerFrame.kind(frame, 0) != PeerFrame.FORWARD_ANSWER) {
+            return 1;
+          }
+          late.add(() -> cluster.carry(sender, receiver, frame));
+          return 0;
+        };
+    get(client, "k".repeat(1_000));
+    cluster.run(5);
+    cluster.healAll();
+    get(client, "k".repeat(1_000));
+    cluster.run(5);
+    late.forEach(Runnable::run);
+    cluster.run(5);
+    cluster.holdDisks(false);
+    assertBegins("BUSY: ", client.text());
+    assertEquals("NOT_FOUND", client.text());
+  }
+
+  @Test
+  void onlyTheLastStreamedReadIsRepeatedAfterBusy() {
+    MiniClient client = clientOfABusyLeader();
     String key = "k".repeat(1_000);
-    MiniClient client = connect(origin);
     get(client, key);
     get(client, key);
     assertBegins("BUSY: ", client.text());

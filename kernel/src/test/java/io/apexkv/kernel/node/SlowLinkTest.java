@@ -91,6 +91,50 @@ final class SlowLinkTest {
     assertEquals(term + 1, next.kernel.view(1).term());
   }
 
+  /** Grants a lease of 1.5 s. Then a transfer holds requests for 1.8 s, while no entry stalls. */
+  private void drainLongerThanALease() {
+    MiniClient client = new MiniClient(cluster, leader, 1);
+    cluster.run(4_000);
+    MiniTransaction.run(client, "GRANT l - #1500");
+    receive(FAST_BYTES, 7 * TIMEOUT_MILLIS);
+    int target = leader.node == 3 ? 2 : 3;
+    cluster.fate =
+        (_, receiver, frame) ->
+            receiver == target && PeerFrame.kind(frame, 0) == PeerFrame.APPEND ? 0 : 1;
+    client.put("a", "v");
+    client.put("b", "v");
+    receive(FAST_BYTES, 12 * TIMEOUT_MILLIS);
+    assertEquals(1, leader.traced("HANDS_OVER"));
+    assertEquals(0, leader.traced("HAND_OVER_FAILED"));
+    assertFalse(hadElection());
+  }
+
+  private void assertLeaseLivesAndThenExpires() {
+    MiniClient client = new MiniClient(cluster, cluster.elect(1), 2);
+    cluster.run(100);
+    assertEquals("THEN -", MiniTransaction.run(client, "GET l"));
+    cluster.run(3_000);
+    assertEquals("THEN absent", MiniTransaction.run(client, "GET l"));
+  }
+
+  @Test
+  void aTransferThatFailsAfterALongDrainExpiresNoLease() {
+    drainLongerThanALease();
+    cluster.await(() -> leader.traced("HAND_OVER_FAILED") > 0, "the transfer fails");
+    assertLeaseLivesAndThenExpires();
+  }
+
+  @Test
+  void aTransferThatSucceedsAfterALongDrainExpiresNoLease() {
+    drainLongerThanALease();
+    cluster.healAll();
+    for (int i = 0; i < 6 * TIMEOUT_MILLIS && !hadElection(); i++) {
+      receive(FAST_BYTES, 1);
+    }
+    assertNotSame(leader, cluster.elect(1));
+    assertLeaseLivesAndThenExpires();
+  }
+
   @Test
   void oneSlowValueIsNoReasonToHandOver() {
     assertEquals("OK", writeSlowly(leader, 1).text());
