@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Request;
 import java.util.ArrayDeque;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -54,6 +55,9 @@ final class ForwardLine {
 
   /** It has handed over, and its last answers are still on their way. */
   boolean awaitsOldLeader;
+
+  /** When the next {@link #sweep} is due, if the first request is postponed. */
+  long sweepAtNanos;
 
   private final ArrayDeque<ForwardedRequest> sent = new ArrayDeque<>();
   private final ArrayDeque<ForwardedRequest> waiting = new ArrayDeque<>();
@@ -108,16 +112,31 @@ final class ForwardLine {
     return sent.isEmpty() ? waiting.peekFirst() : sent.peekFirst();
   }
 
-  /** The earliest of a time that each request has. */
-  long earliest(ToLongFunction<ForwardedRequest> nanos) {
-    long earliest = Long.MAX_VALUE;
-    for (ForwardedRequest each : sent) {
-      earliest = Math.min(earliest, nanos.applyAsLong(each));
-    }
-    for (ForwardedRequest each : waiting) {
-      earliest = Math.min(earliest, nanos.applyAsLong(each));
-    }
-    return earliest;
+  /**
+   * Finds the overdue and the answered requests behind a postponed one. One that was sent stays
+   * while {@link #recall} needs it for an earlier request of its connection.
+   *
+   * @param found gets them; those that have left the line are not {@code given}
+   */
+  void sweep(
+      long nowNanos,
+      ToLongFunction<ForwardedRequest> deadline,
+      ArrayDeque<ForwardedRequest> found) {
+    LongLongMap pending = new LongLongMap(0);
+    Predicate<ForwardedRequest> leaves =
+        each -> {
+          long nanos = each.answered ? nowNanos : deadline.applyAsLong(each);
+          if (nanos > nowNanos) {
+            sweepAtNanos = Math.min(sweepAtNanos, nanos);
+            pending.put(each.request.origin, 1);
+            return false;
+          }
+          each.given &= !each.answered || pending.containsKey(each.request.origin);
+          found.addLast(each);
+          return !each.given;
+        };
+    sent.removeIf(leaves);
+    waiting.removeIf(leaves);
   }
 
   /** Takes off {@link #first}. */

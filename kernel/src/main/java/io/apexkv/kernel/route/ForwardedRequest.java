@@ -34,8 +34,6 @@ final class ForwardedRequest {
   /** It has its answer, and another one before it has not. */
   boolean answered;
 
-  long answeredNanos;
-
   /** Of a held request: its keys, once they were needed. */
   @Nullable KeySet keys;
 

@@ -134,7 +134,9 @@ public final class Forwards implements RequestRerouter {
   private ForwardedRequest begin(Request request, long group, boolean read, int frame) {
     ForwardedRequest forward = free.isEmpty() ? new ForwardedRequest() : free.removeLast();
     forward.begin(request, group, read, frame);
-    busy.put(group, line(group));
+    ForwardLine line = line(group);
+    line.sweepAtNanos = Math.min(line.sweepAtNanos, request.startedNanos + patienceNanos);
+    busy.put(group, line);
     return forward;
   }
 
@@ -198,7 +200,6 @@ public final class Forwards implements RequestRerouter {
     admission.finish(forward.request);
     answers.frame(forward.request, frame, offset, length);
     forward.answered = true;
-    forward.answeredNanos = clock.nowNanos();
     line.hasTimedOut = false;
     line.lateAnswerBytes = forward.hadNoRoom ? length : line.lateAnswerBytes;
     release(forward);
@@ -318,25 +319,21 @@ public final class Forwards implements RequestRerouter {
         deadline = Math.min(deadline, groups.group(line.group).oldLeaderAnswersUntilNanos());
       }
       if (first != null) {
-        deadline = Math.min(deadline, deadlineNanos(line, first));
+        deadline =
+            Math.min(deadline, Math.min(deadlineNanos(line, first), sweepNanos(line, first)));
       }
     }
     return deadline;
   }
 
-  /** A slow link postpones the first request's timeout only while no later request is held up. */
-  private long deadlineNanos(ForwardLine line, ForwardedRequest first) {
-    long usualNanos = admission.deadlineNanos(first.request, 0, patienceNanos);
-    if (clock.nowNanos() < usualNanos || !isReachable(line)) {
-      return usualNanos;
-    }
-    return usualNanos == admission.deadlineNanos(first.request, line.leader, patienceNanos)
-        ? usualNanos
-        : line.earliest(
-            each ->
-                each.answered
-                    ? each.answeredNanos + patienceNanos
-                    : admission.deadlineNanos(each.request, line.leader, patienceNanos));
+  private long deadlineNanos(ForwardLine line, ForwardedRequest forward) {
+    return admission.deadlineNanos(
+        forward.request, isReachable(line) ? line.leader : 0, patienceNanos);
+  }
+
+  /** Requests time out in their order, unless a slow link postpones the first one's timeout. */
+  private long sweepNanos(ForwardLine line, ForwardedRequest first) {
+    return Math.max(line.sweepAtNanos, admission.deadlineNanos(first.request, 0, patienceNanos));
   }
 
   private boolean isServedHere(ForwardLine line) {
@@ -435,14 +432,33 @@ public final class Forwards implements RequestRerouter {
     ForwardedRequest first = line.first();
     while (first != null && deadlineNanos(line, first) <= clock.nowNanos()) {
       line.removeFirst();
-      line.hasTimedOut = true;
-      outageNanos = clock.nowNanos() - patienceNanos / 2;
-      underWay.remove(first.number);
-      giveUp(first);
+      timeOut(line, first);
       recycle(first);
       dropAnswered(line);
       first = line.first();
     }
+    if (first != null && sweepNanos(line, first) <= clock.nowNanos()) {
+      line.sweepAtNanos = clock.nowNanos() + patienceNanos / 16;
+      line.sweep(clock.nowNanos(), each -> deadlineNanos(line, each), lost);
+      while (!lost.isEmpty()) {
+        ForwardedRequest forward = lost.removeFirst();
+        if (!forward.answered) {
+          timeOut(line, forward);
+        }
+        if (!forward.given) {
+          recycle(forward);
+        }
+      }
+    }
+  }
+
+  private void timeOut(ForwardLine line, ForwardedRequest forward) {
+    line.hasTimedOut = true;
+    outageNanos = clock.nowNanos() - patienceNanos / 2;
+    underWay.remove(forward.number);
+    giveUp(forward);
+    forward.answered = true;
+    release(forward);
   }
 
   private void dropAnswered(ForwardLine line) {

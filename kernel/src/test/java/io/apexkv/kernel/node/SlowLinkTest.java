@@ -157,32 +157,40 @@ final class SlowLinkTest {
     assertTrue(hadElection());
   }
 
-  private MiniClient redisWhoseRequestIsLost() {
+  private MiniClient redisWhoseAnswerTakes(int millis) {
     MiniClient redis = MiniClient.ordered(cluster, follower, 2);
     follower.kernel.identified(cluster.now, 2, new Principal(Principal.DEFAULT_USER, 0, 0, true));
-    cluster.lose(PeerFrame.FORWARD);
+    cluster.fate =
+        (_, _, frame) -> {
+          cluster.delayMillis = PeerFrame.kind(frame, 0) == PeerFrame.FORWARD_ANSWER ? millis : 0;
+          return 1;
+        };
     redis.put("l", "v");
     receive(FAST_BYTES, 100);
+    cluster.healAll();
+    cluster.delayMillis = 0;
     return redis;
   }
 
   @Test
-  void aPostponedRequestDelaysNoTimeoutBehindIt() {
-    redisWhoseRequestIsLost();
+  void aRequestBehindAPostponedOneTimesOutAlone() {
+    MiniClient redis = redisWhoseAnswerTakes(4_700);
+    cluster.lose(PeerFrame.FORWARD);
     MiniClient binary = MiniClient.ordered(cluster, follower, 1);
     binary.put("k", "v");
     receive(FAST_BYTES, 16 * TIMEOUT_MILLIS + 1);
     assertTrue(binary.hasAnswer());
     assertEquals(ForwardLossTest.LOST_WRITE, binary.text());
+    receive(FAST_BYTES, 2_500);
+    assertEquals("OK", redis.text());
   }
 
   @Test
-  void aRequestThatALaterOneHasOvertakenIsNotPostponed() {
-    MiniClient redis = redisWhoseRequestIsLost();
-    cluster.healAll();
+  void aRequestThatALaterOneHasOvertakenStaysPostponed() {
+    MiniClient redis = redisWhoseAnswerTakes(4_700);
     MiniClient.ordered(cluster, follower, 1).put("k", "v");
-    receive(FAST_BYTES, 17 * TIMEOUT_MILLIS);
-    assertTrue(redis.hasAnswer());
+    receive(FAST_BYTES, 5_000);
+    assertEquals("OK", redis.text());
   }
 
   @Test
