@@ -107,7 +107,7 @@ public final class Kernel implements Inputs {
 
   // The parts that the kernel drives directly.
   private final Wal wal;
-  private final Groups groups;
+  final Groups groups;
   private final LogParking parking;
   private final ClockOffsetSaver clocks;
   private final PeerEvents peers;

@@ -15,6 +15,9 @@ final class FollowerHealth {
   private int diskLevel;
   private boolean canTakeOver;
 
+  /** It works, but declines to lead. */
+  boolean declines;
+
   /** When it was last found unfit to lead; see {@link Reconfiguration}. */
   private long unfitNanos;
 
@@ -24,6 +27,7 @@ final class FollowerHealth {
   void begin(long nowNanos) {
     heardNanos = nowNanos;
     reported(RoomLevel.ENOUGH, RoomLevel.ENOUGH, false);
+    declines = false;
     unfitNanos = nowNanos;
     takeoverFailedNanos = Long.MIN_VALUE;
   }
@@ -61,6 +65,7 @@ final class FollowerHealth {
   /** Its server was started again, and has to load its state first. */
   void restarted() {
     canTakeOver = false;
+    declines = false;
   }
 
   void foundUnfit(long nowNanos) {

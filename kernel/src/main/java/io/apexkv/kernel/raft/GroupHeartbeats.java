@@ -125,6 +125,11 @@ final class GroupHeartbeats {
     return standing.canTakeOver();
   }
 
+  /** Whether an answer says that this replica works, but declines to lead. */
+  boolean declines() {
+    return standing.reluctance().wasSlow() && standing.works();
+  }
+
   /** What an answer says of this node's disk: a {@link RoomLevel}. */
   int diskLevel() {
     return room.level();

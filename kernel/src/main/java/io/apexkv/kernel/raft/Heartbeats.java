@@ -112,6 +112,9 @@ final class Heartbeats {
         group.heartbeats().memoryLevel(memoryIsShort),
         isUnchanged ? RoomLevel.ENOUGH : group.heartbeats().diskLevel(),
         group.heartbeats().canTakeOver());
+    if (group.heartbeats().declines()) {
+      HeartbeatRow.setDeclines(outbox.buffer(), row);
+    }
     group.heartbeats().answered(sender);
   }
 

@@ -236,6 +236,7 @@ final class RaftMessages {
           HeartbeatRow.commit(buffer, row),
           HeartbeatRow.readRound(buffer, row));
     } else {
+      sender.health.declines = term == group.view().term() && HeartbeatRow.declines(buffer, row);
       group.onHeartbeatAnswer(
           nowNanos,
           sender,

@@ -115,7 +115,7 @@ public final class Reconfiguration {
     Replica member = replicas.onNode(server);
     return member == replicas.self()
         || (member != null
-            && successors.isReady(nowNanos, member)
+            && successors.works(nowNanos, member)
             && member.progress.matchIndex() > 0
             && successors.isClose(member));
   }
@@ -130,7 +130,7 @@ public final class Reconfiguration {
   /** Whether the member on a server answers, and says that it works. */
   public boolean answers(long nowNanos, int server) {
     Replica member = replicas.onNode(server);
-    return member != null && successors.isReady(nowNanos, member);
+    return member != null && successors.works(nowNanos, member);
   }
 
   /** Whether that member said last that it has enough memory and disk space. */

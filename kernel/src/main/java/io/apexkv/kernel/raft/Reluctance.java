@@ -104,9 +104,13 @@ final class Reluctance {
     return isReluctant() ? MORE_TIMEOUTS * electionTimeoutNanos : 0;
   }
 
-  /** Whether a leader may hand over to it. With a full disk it may still be the better one. */
-  boolean canTakeOver() {
-    return !memory.overflows && !loading && !blocked && !stopping && !disk.hangs() && !wasSlow;
+  boolean wasSlow() {
+    return wasSlow;
+  }
+
+  /** Whether it could lead. With a full disk it may still be the better one. */
+  boolean works() {
+    return !memory.overflows && !loading && !blocked && !stopping && !disk.hangs();
   }
 
   /**

@@ -169,9 +169,13 @@ final class Standing {
     resetElectionTimer(nowNanos);
   }
 
-  /** Whether this replica would serve at once if it were elected now. */
   boolean canTakeOver() {
-    return reluctance.canTakeOver()
+    return works() && !reluctance.wasSlow();
+  }
+
+  /** Whether this replica would serve at once if it were elected now. */
+  boolean works() {
+    return reluctance.works()
         && !doubt.isInDoubt()
         && log.holes().isEmpty()
         && log.unappliedBytes(log.commitIndex()) <= windowBytes;

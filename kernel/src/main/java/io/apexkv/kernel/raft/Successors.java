@@ -26,7 +26,12 @@ final class Successors {
 
   /** Whether a follower answers, and says that it can take over. */
   boolean isReady(long nowNanos, Replica follower) {
-    return follower.health.canTakeOver()
+    return follower.health.canTakeOver() && works(nowNanos, follower);
+  }
+
+  /** Whether a follower answers, and says that it works. It may decline to lead. */
+  boolean works(long nowNanos, Replica follower) {
+    return (follower.health.canTakeOver() || follower.health.declines)
         && writer.reaches(follower)
         && nowNanos - follower.health.heardNanos() < electionTimeoutNanos;
   }

@@ -16,6 +16,8 @@ public final class HeartbeatRow {
   /** The bit above the levels. */
   private static final int CAN_TAKE_OVER = 16;
 
+  private static final int DECLINES = 2 * CAN_TAKE_OVER;
+
   private HeartbeatRow() {}
 
   /** Writes a leader's row. */
@@ -102,6 +104,15 @@ public final class HeartbeatRow {
   /** Of a follower's row. */
   public static boolean canTakeOver(ByteBuffer buffer, int row) {
     return (buffer.getLong(row + 40) & CAN_TAKE_OVER) != 0;
+  }
+
+  /** Adds to a follower's row that it works, but declines to lead. */
+  public static void setDeclines(ByteBuffer buffer, int row) {
+    buffer.putLong(row + 40, buffer.getLong(row + 40) | DECLINES);
+  }
+
+  public static boolean declines(ByteBuffer buffer, int row) {
+    return (buffer.getLong(row + 40) & DECLINES) != 0;
   }
 
   /** Whether the body is whole rows, each without a negative number. */

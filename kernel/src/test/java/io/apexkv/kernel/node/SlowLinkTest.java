@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Principal;
+import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -133,6 +134,17 @@ final class SlowLinkTest {
     }
     assertNotSame(leader, cluster.elect(1));
     assertLeaseLivesAndThenExpires();
+  }
+
+  @Test
+  void aFormerSlowLeaderOnlyDeclinesToLead() {
+    writeSlowly(leader, 2);
+    Group next = cluster.elect(1).kernel.groups.group(1);
+    cluster.run(20 * TIMEOUT_MILLIS);
+    assertTrue(next.reconfiguration().answers(cluster.now, leader.node));
+    assertEquals(
+        "BUSY: node " + leader.node + " does not answer, or cannot lead now",
+        next.leadershipTransfer().ask(cluster.now, leader.node, true));
   }
 
   @Test
