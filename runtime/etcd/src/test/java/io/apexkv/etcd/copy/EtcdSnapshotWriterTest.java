@@ -34,7 +34,7 @@ class EtcdSnapshotWriterTest {
     Map<Long, String> expected = new TreeMap<>();
     try (EtcdSnapshotWriter writer = new EtcdSnapshotWriter(file)) {
       for (int i = 0; i < KEYS; i++) {
-        long revision = 2 + i * 67 % KEYS;
+        long revision = 2 + i * 67L % KEYS;
         String value = (i + ",").repeat(i % 10 == 0 ? 3000 : i);
         expected.put(revision, value);
         writer.add(
