@@ -21,7 +21,7 @@ public final class RawFrames {
    * A request's frame.
    *
    * @param ordered whether it has to be forwarded, and answered in its turn; else it asks for a
-   *     redirect. (Flag bit 0 comes with every second one, and means nothing.)
+   *     redirect. Every second one asks for progress reports.
    */
   public static byte[] request(SimRequest request, int sequence, boolean ordered) {
     return request(request, sequence, ordered, 0);

@@ -1,6 +1,8 @@
 package io.apexkv.sim.network;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
@@ -8,6 +10,7 @@ import io.apexkv.sim.network.ClientConnection.Step;
 import io.apexkv.sim.network.ClientConnection.Travel;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Shapes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -148,11 +151,7 @@ public final class ClientNetwork {
       }
       case REPLY -> {
         if (connection.clientOpen && arrives(connection, false)) {
-          FrameListener hears = listener;
-          if (hears != null) {
-            hears.answerArrived(connection, travel.frame);
-          }
-          connection.port.received(connection, travel.frame);
+          deliverReply(connection, travel.frame);
         }
       }
       case REQUEST_SEGMENT, REPLY_SEGMENT -> {
@@ -263,5 +262,21 @@ public final class ClientNetwork {
     int rate = noise.perMillion(FaultKind.DELAY, connection.node, 0);
     int here = pattern.perMillion(rate, path, queue.nowNanos());
     return luck.chance(here, Purpose.SLOW, path, identity, 0);
+  }
+
+  /** A PROGRESS frame is no answer, so a client sees it as it sees a part of a frame. */
+  private void deliverReply(ClientConnection connection, byte[] frame) {
+    ByteBuffer reply = ByteBuffer.wrap(frame);
+    if (frame.length == ClientFrame.HEADER_BYTES
+        && reply.getInt(0) == ClientFrame.MAGIC
+        && ClientFrame.command(reply, 0) == ClientAnswer.PROGRESS) {
+      connection.port.progressed(connection, /* isUpload= */ true);
+      return;
+    }
+    FrameListener hears = listener;
+    if (hears != null) {
+      hears.answerArrived(connection, frame);
+    }
+    connection.port.received(connection, frame);
   }
 }
