@@ -104,7 +104,7 @@ class KeyspaceBackupTest {
       try (ApexClient client = ApexClient.connect(first.getFirst())) {
         client.keyspace("carts").put("k", "v"); // with W = 3, every copy now serves
       }
-      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, ClusterMap.UNKNOWN, 0);
+      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, map, 0);
       nodes.closeNewest();
       nodes.closeNewest();
 
@@ -128,7 +128,7 @@ class KeyspaceBackupTest {
     try (BackupWriter file = new BackupWriter(file())) {
       KeyspaceBackup keyspaces =
           new KeyspaceBackup(Reachable.at(addresses), sources, map, LONG, progress);
-      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, ClusterMap.UNKNOWN, 0);
+      new BackupRun(sources, file, progress).run(Instant.now(), 1, 0, map, 0);
       keyspaces.run(file, Instant.now());
       file.commit();
       return keyspaces.problems();
