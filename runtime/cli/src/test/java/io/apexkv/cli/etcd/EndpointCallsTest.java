@@ -179,8 +179,8 @@ class EndpointCallsTest {
     putLarge("big/b", 12);
     try (EtcdEndpoint small = own.anotherEndpoint("--call-memory=8m");
         RawEtcd its = new RawEtcd(small.url())) {
-      var unread = withUnreadAnswer(its, descending("big/a"));
-      var second = KVGrpc.newFutureStub(its.channel).range(descending("big/b"));
+      var unread = withUnreadAnswer(its, byValue("big/a"));
+      var second = KVGrpc.newFutureStub(its.channel).range(byValue("big/b"));
       eventually(() -> RawEtcd.get(small.url() + "/metrics").contains("waiting_calls 1.0"));
       assertEquals(27, its.count("big/"));
       unread.cancel("enough", null);
@@ -229,8 +229,12 @@ class EndpointCallsTest {
   }
 
   /** A Range that must be buffered. */
-  private static RangeRequest descending(String prefix) {
-    return range(prefix).setSortOrder(RangeRequest.SortOrder.DESCEND).build();
+  /** Only this order keeps the values in memory. */
+  private static RangeRequest byValue(String prefix) {
+    return range(prefix)
+        .setSortTarget(RangeRequest.SortTarget.VALUE)
+        .setSortOrder(RangeRequest.SortOrder.DESCEND)
+        .build();
   }
 
   private static ClientCall<?, ?> withUnreadAnswer(RawEtcd of, RangeRequest request)
