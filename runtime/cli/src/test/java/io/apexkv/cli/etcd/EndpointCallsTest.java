@@ -228,7 +228,6 @@ class EndpointCallsTest {
     }
   }
 
-  /** A Range that must be buffered. */
   /** Only this order keeps the values in memory. */
   private static RangeRequest byValue(String prefix) {
     return range(prefix)
