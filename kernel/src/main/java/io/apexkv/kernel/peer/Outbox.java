@@ -282,7 +282,7 @@ public final class Outbox {
         : slot.isStale ? unknown : slot;
   }
 
-  /** That of the host's connection with a peer. */
+  /** The congestion state of the direct connection to a peer. */
   Congestion congestion(int peer) {
     return slotOf(peer).congestion;
   }

@@ -139,7 +139,7 @@ final class ClausePlan {
     operations++;
   }
 
-  /** The same, if the number may have an {@link ExpiryDate}. */
+  /** Adds an operation whose number may be an {@link ExpiryDate}. */
   void thenDated(
       ClauseKind kind, RedisWords words, int key, long number, int value, long nowMillis) {
     then(kind, words, key, ExpiryDate.relative(kind, number, nowMillis), value);
