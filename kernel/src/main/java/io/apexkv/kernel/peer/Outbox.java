@@ -295,6 +295,12 @@ public final class Outbox {
     return postpone(peer, sinceNanos, timeoutNanos, /* isOneTrip= */ true);
   }
 
+  /** Whether such a wait has timed out, and is not postponed. */
+  public boolean isOverdue(long nowNanos, int peer, long sinceNanos, long timeoutNanos) {
+    return nowNanos - sinceNanos >= timeoutNanos
+        && nowNanos >= postponedNanos(peer, sinceNanos, timeoutNanos);
+  }
+
   /** The deadline of a client's request, whose value may cross a slow link several times. */
   public long requestDeadlineNanos(int peer, long sinceNanos, long timeoutNanos) {
     return Math.max(

@@ -48,8 +48,7 @@ final class RowWriter {
 
   /** Whether a wait for a frame has timed out; see {@link Outbox#postponedNanos}. */
   boolean isOverdue(long nowNanos, int server, long sinceNanos, long timeoutNanos) {
-    return nowNanos - sinceNanos >= timeoutNanos
-        && nowNanos >= outbox.postponedNanos(server, sinceNanos, timeoutNanos);
+    return outbox.isOverdue(nowNanos, server, sinceNanos, timeoutNanos);
   }
 
   /** Whether a client's request has timed out; see {@link Outbox#requestDeadlineNanos}. */

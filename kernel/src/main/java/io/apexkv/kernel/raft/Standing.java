@@ -212,9 +212,7 @@ final class Standing {
 
   private boolean hearsLeader(long nowNanos) {
     return leader != null
-        && (nowNanos - leaderHeardNanos < electionTimeoutNanos
-            || nowNanos
-                < outbox.postponedNanos(leader.node(), leaderHeardNanos, electionTimeoutNanos));
+        && !outbox.isOverdue(nowNanos, leader.node(), leaderHeardNanos, electionTimeoutNanos);
   }
 
   /** The election timer has fired. True if heartbeats or votes may be waiting on a slow link. */

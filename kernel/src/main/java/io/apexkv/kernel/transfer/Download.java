@@ -82,8 +82,7 @@ final class Download {
 
   boolean isSilent(long nowNanos) {
     long timeoutNanos = SILENCE_TIMEOUTS * electionTimeoutNanos;
-    return nowNanos - heardNanos >= timeoutNanos
-        && nowNanos >= link.outbox().postponedNanos(origin.server(), heardNanos, timeoutNanos);
+    return link.outbox().isOverdue(nowNanos, origin.server(), heardNanos, timeoutNanos);
   }
 
   /** Whether a valid PIECE is of this file. */
